@@ -243,6 +243,9 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup clear-alarm" ];    then _picocli_raftctl_backup; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} follow status" ];    then _picocli_raftctl_follow; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} follow verify" ];    then _picocli_raftctl_follow; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} follow forward" ];    then _picocli_raftctl_follow; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} follow switch" ];    then _picocli_raftctl_follow; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} follow finish" ];    then _picocli_raftctl_follow; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} follow promote" ];    then _picocli_raftctl_follow; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench put" ];    then _picocli_raftctl_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench get" ];    then _picocli_raftctl_bench; return $?; fi
@@ -339,17 +342,23 @@ function _complete_raftctl() {
   local cmds86=(backup clear-alarm)
   local cmds87=(follow status)
   local cmds88=(follow verify)
-  local cmds89=(follow promote)
-  local cmds90=(bench put)
-  local cmds91=(bench get)
-  local cmds92=(lab run)
-  local cmds93=(lab learn)
+  local cmds89=(follow forward)
+  local cmds90=(follow switch)
+  local cmds91=(follow finish)
+  local cmds92=(follow promote)
+  local cmds93=(bench put)
+  local cmds94=(bench get)
+  local cmds95=(lab run)
+  local cmds96=(lab learn)
 
-  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
-  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_raftctl_lab_run; return $?; fi
-  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_raftctl_bench_get; return $?; fi
-  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_raftctl_bench_put; return $?; fi
-  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_raftctl_follow_promote; return $?; fi
+  if CompWordsContainsArray "${cmds96[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
+  if CompWordsContainsArray "${cmds95[@]}"; then _picocli_raftctl_lab_run; return $?; fi
+  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_raftctl_bench_get; return $?; fi
+  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_raftctl_bench_put; return $?; fi
+  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_raftctl_follow_promote; return $?; fi
+  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_raftctl_follow_finish; return $?; fi
+  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_raftctl_follow_switch; return $?; fi
+  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_raftctl_follow_forward; return $?; fi
   if CompWordsContainsArray "${cmds88[@]}"; then _picocli_raftctl_follow_verify; return $?; fi
   if CompWordsContainsArray "${cmds87[@]}"; then _picocli_raftctl_follow_status; return $?; fi
   if CompWordsContainsArray "${cmds86[@]}"; then _picocli_raftctl_backup_clearalarm; return $?; fi
@@ -1552,7 +1561,7 @@ function _picocli_raftctl_why() {
   local commands=""
   local flag_opts="'--read' '--check' '--follow' '--watches' '--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--since' '--lock' '--lease' '--explain' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
-  local CODE_option_args=("majority_lost" "joint_configuration" "quorum_lost" "isolated" "partition" "repair_waiting" "importing" "peers_differ" "wrong_cluster" "removed" "lost_data" "handshake_refused" "tls_failed" "state_differs" "exited" "disk_full" "descriptors_short" "paused" "apply_stuck" "disk_stalled" "mailbox_full" "term_too_old" "large_packets_lost" "peer_port_silent" "one_way" "unreachable" "timing_differs" "transfer_in_progress" "store_full" "alarm" "copy_stopped" "copy_behind" "store_filling" "write_flood" "heavy_reads" "watch_leak" "lease_leak" "leases_expired" "hot_key" "requests_refused" "memory_short" "cpu_starved" "slow_network" "log_writer_queue" "too_many_writes" "crash_loop" "link_unstable" "leader_unstable" "snapshot_pending" "probing" "window_full" "send_queue_full" "uncommitted_limit" "apply_behind" "behind" "slow_reads" "client_port_silent" "rolled_back" "backup_behind" "certificate_expiring" "client_refused" "not_a_voter" "log_too_old" "split_vote" "pre_vote_rejected" "change_unapplied" "lease_held" "election_running" "read_unconfirmed" "read_before_commit" "read_waits_for_apply" "in_flight" "overwritten" "compacted" "not_there" "nothing_waits") # --explain values
+  local CODE_option_args=("majority_lost" "joint_configuration" "quorum_lost" "isolated" "partition" "repair_waiting" "importing" "peers_differ" "wrong_cluster" "removed" "lost_data" "handshake_refused" "tls_failed" "state_differs" "exited" "disk_full" "descriptors_short" "paused" "apply_stuck" "disk_stalled" "mailbox_full" "term_too_old" "large_packets_lost" "peer_port_silent" "one_way" "unreachable" "timing_differs" "transfer_in_progress" "store_full" "alarm" "source_fenced" "copy_stopped" "source_in_use" "copy_behind" "store_filling" "write_flood" "heavy_reads" "watch_leak" "lease_leak" "leases_expired" "hot_key" "requests_refused" "memory_short" "cpu_starved" "slow_network" "log_writer_queue" "too_many_writes" "crash_loop" "link_unstable" "leader_unstable" "snapshot_pending" "probing" "window_full" "send_queue_full" "uncommitted_limit" "apply_behind" "behind" "slow_reads" "client_port_silent" "rolled_back" "backup_behind" "certificate_expiring" "client_refused" "not_a_voter" "log_too_old" "split_vote" "pre_vote_rejected" "change_unapplied" "lease_held" "election_running" "read_unconfirmed" "read_before_commit" "read_waits_for_apply" "in_flight" "overwritten" "compacted" "not_there" "nothing_waits") # --explain values
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
@@ -2637,7 +2646,7 @@ function _picocli_raftctl_follow() {
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
-  local commands="status verify promote"
+  local commands="status verify forward switch finish promote"
   local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
@@ -5778,6 +5787,180 @@ function _picocli_raftctl_follow_verify() {
 
   local commands=""
   local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `forward` subcommand.
+function _picocli_raftctl_follow_forward() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--off' '--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `switch` subcommand.
+function _picocli_raftctl_follow_switch() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--dry-run' '-y' '--yes' '--skip-client-check' '--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--max-pause' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--max-pause')
+      return
+      ;;
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `finish` subcommand.
+function _picocli_raftctl_follow_finish() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-y' '--yes' '--force' '--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values

@@ -97,6 +97,14 @@ public record FollowStatus(String state, SourceStatus source, boolean leading, l
         return refusesWrites() && !state.equals(STOPPED);
     }
 
+    /// Whether a switch may have left its fence on the source, and can neither finish nor clear it.
+    ///
+    /// @param hasLeader whether this is the status of a leader
+    public boolean mayBlockSource(boolean hasLeader) {
+        boolean isUndoing = refusesWrites() && lastSwitch != null && lastSwitch.step().equals(SwitchStatus.UNDOING);
+        return hasLeader ? isUndoing && problem != null : isUndoing || state.equals(SWITCHING);
+    }
+
     /// Whether the copy has stopped, fails or lags.
     public boolean needsAttention() {
         return problem != null || lagMillis > LAG_MILLIS_MAX;

@@ -37,6 +37,11 @@ final class RequestTarget {
         return parameter(name, Bytes.of(value.toString().getBytes(StandardCharsets.US_ASCII)));
     }
 
+    /// Adds `name=true` if the flag is set.
+    RequestTarget flag(String name, boolean isSet) {
+        return isSet ? parameter(name, true) : this;
+    }
+
     private void encode(byte[] bytes) {
         for (byte b : bytes) {
             char c = (char) (b & 0xff);

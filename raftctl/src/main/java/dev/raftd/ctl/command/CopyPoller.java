@@ -37,6 +37,11 @@ final class CopyPoller implements AutoCloseable {
         }
     }
 
+    /// The progress text while no leader reports.
+    static String awaited(@Nullable CopyReport copy) {
+        return copy == null ? "waiting for a member to answer" : "waiting for a leader";
+    }
+
     /// Returns false after Ctrl-C.
     boolean pause() {
         long millis = pauseMillis;

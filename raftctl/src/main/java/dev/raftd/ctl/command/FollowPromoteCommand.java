@@ -1,6 +1,5 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.api.ErrorCode;
 import dev.raftd.api.FollowStatus;
 import dev.raftd.api.FollowStatus.SourceStatus;
 import dev.raftd.ctl.client.FollowClient;
@@ -8,7 +7,6 @@ import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.view.CopyReport;
 import dev.raftd.ctl.view.CopyView;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -49,58 +47,16 @@ final class FollowPromoteCommand implements Callable<Integer> {
         FollowClient client = new FollowClient(invocation.cluster());
         long copied = client.checkPromotion(bumpRevision, force);
         CopyReport copy = FollowSourceCommand.survey(invocation.cluster());
-        SourceStatus source = copy.source();
-        if (source == null) {
-            throw new CommandException(ExitCode.REFUSED, ErrorCode.NOT_FOLLOWING.toString(),
-                    "some of the endpoints are not members of a copy",
-                    "list only the copy's members in -e");
+        SourceStatus source = CopyChanges.source(copy);
+        CopyChanges changes = new CopyChanges(invocation);
+        boolean isStopped = copy.state().equals(FollowStatus.STOPPED);
+        changes.explain(yes, out -> CopyView.loss(source, copied, isStopped, System.currentTimeMillis(), out));
+        if (!yes) {
+            changes.confirmStoppedSource();
         }
-        confirm(source, copied, copy.state().equals(FollowStatus.STOPPED));
-        return invocation.show(new PromotedCopy(promote(client), copied, Math.max(0, source.revision() - copied), source),
+        long revision = changes.send(() -> client.promote(bumpRevision, force), CopyChanges::promotedRevision, "the copy is promoted");
+        return invocation.show(new PromotedCopy(revision, copied, Math.max(0, source.revision() - copied), source),
                 FollowPromoteCommand::print);
-    }
-
-    private void confirm(SourceStatus source, long copied, boolean isStopped) throws CommandException {
-        Session session = invocation.session();
-        if (!invocation.isJson() || (session.isTerminal() && !yes)) {
-            CopyView.loss(source, copied, isStopped, System.currentTimeMillis(), invocation.isJson() ? session.err() : session.out());
-        }
-        if (!yes && !session.isTerminal()) {
-            throw new CommandException(ExitCode.REFUSED, "not_confirmed", "nothing was changed, because there is no terminal to ask on",
-                    "use --yes if all members of the source are stopped for good");
-        }
-        if (!yes && !session.confirm("Are all members of the source stopped for good?")) {
-            throw new CommandException(ExitCode.REFUSED, "not_confirmed", "nothing was changed", "stop them, and then answer y");
-        }
-    }
-
-    private long promote(FollowClient client) throws CommandException, RequestException {
-        try {
-            return client.promote(bumpRevision, force);
-        } catch (RequestException e) {
-            boolean isUnknown = e.kind() == RequestException.RequestFailure.OUTCOME_UNKNOWN;
-            CopyReport promoted = isUnknown ? awaitPromotion() : null;
-            if (promoted != null) {
-                return Objects.requireNonNull(promoted.revision());
-            }
-            throw isUnknown || e.kind() == RequestException.RequestFailure.INTERRUPTED
-                    ? e.reworded(e.problem().detail(), "see 'raftctl follow status', and repeat this command unless the copy is promoted")
-                    : e;
-        }
-    }
-
-    /// Null if the status does not show the promotion within the timeout.
-    private @Nullable CopyReport awaitPromotion() throws CommandException {
-        long deadlineNanos = System.nanoTime() + invocation.cluster().timeout().toNanos();
-        try (CopyPoller poller = new CopyPoller(invocation)) {
-            do {
-                CopyReport copy = poller.read();
-                if (copy != null && copy.state().equals(FollowStatus.PROMOTED)) {
-                    return copy;
-                }
-            } while (System.nanoTime() - deadlineNanos < 0 && poller.pause());
-        }
-        return null;
     }
 
     private static void print(PromotedCopy promoted, LineOutput out) {

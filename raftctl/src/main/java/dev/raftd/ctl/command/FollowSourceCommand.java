@@ -10,8 +10,10 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine;
 
-@Command(name = "follow", description = {"Shows, verifies and promotes a cluster that copies another one.",
-        "'raftd start --follow URLS' creates a read-only live copy of an etcd or a raftd, its source. Send these commands to the copy."})
+@Command(name = "follow", description = {"Manages a cluster that copies another one, and switches to it.",
+        "'raftd start --follow URLS' creates a read-only live copy of an etcd or a raftd, its source. Send these commands to the copy.",
+        "To replace a running source, use forward, move the clients, switch, stop the source, and finish. To replace a lost source, "
+                + "use promote."})
 final class FollowSourceCommand implements Configured {
     private final Invocation invocation;
 
@@ -23,6 +25,9 @@ final class FollowSourceCommand implements Configured {
     public void configure(CommandLine self) {
         self.addSubcommand("status", new ShowCopy(invocation));
         self.addSubcommand("verify", new FollowVerifyCommand(invocation));
+        self.addSubcommand("forward", new FollowForwardCommand(invocation));
+        self.addSubcommand("switch", new FollowSwitchCommand(invocation));
+        self.addSubcommand("finish", new FollowFinishCommand(invocation));
         self.addSubcommand("promote", new FollowPromoteCommand(invocation));
     }
 
@@ -36,9 +41,10 @@ final class FollowSourceCommand implements Configured {
         return CopyReport.of(status);
     }
 
-    @Command(name = "status", description = {"Shows the state of the copy, its source, its lag and its last verification.",
+    @Command(name = "status", description = {"Shows the state of the copy, its source, its lag, and its last verification and switch.",
             "The warnings say what would break if the source's clients used the copy. Exits with status 1 if the copy has stopped, has no "
-                    + "leader or lags by more than 10 seconds, or if a member cannot use the source."})
+                    + "leader or lags by more than 10 seconds, if a member cannot use the source, or if the source is still "
+                    + "in use after a switch."})
     private record ShowCopy(Invocation invocation) implements Callable<Integer> {
         @Override
         public Integer call() throws CommandException {

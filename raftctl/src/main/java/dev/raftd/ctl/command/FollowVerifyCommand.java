@@ -7,6 +7,7 @@ import dev.raftd.ctl.client.FollowClient;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.view.CopyReport;
 import dev.raftd.ctl.view.CopyView;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,9 @@ import picocli.CommandLine.Command;
         "Waits through elections and restarts. Ctrl-C ends only the wait; 'raftctl follow status' shows the result later. "
                 + "Exits with status 1 unless the result is 'equal'."})
 final class FollowVerifyCommand implements Callable<Integer> {
+    /// The states in which no verification can end.
+    private static final Set<String> FINAL_STATES = Set.of(FollowStatus.STOPPED, FollowStatus.SWITCHED, FollowStatus.PROMOTED);
+
     private final Invocation invocation;
 
     FollowVerifyCommand(Invocation invocation) {
@@ -54,7 +58,7 @@ final class FollowVerifyCommand implements Callable<Integer> {
         if (last != null && last.request() >= request) {
             return last;
         }
-        if (copy.state().equals(FollowStatus.STOPPED) || copy.state().equals(FollowStatus.PROMOTED)) {
+        if (FINAL_STATES.contains(copy.state())) {
             throw new CommandException(ExitCode.REFUSED, ErrorCode.NOT_FOLLOWING.toString(),
                     "the copy was " + copy.state() + " before the verification ended", ErrorCode.NOT_FOLLOWING.next());
         }
@@ -62,9 +66,6 @@ final class FollowVerifyCommand implements Callable<Integer> {
     }
 
     private static String activity(@Nullable CopyReport copy) {
-        if (copy == null) {
-            return "waiting for a member to answer";
-        }
-        return copy.lag() == null ? "waiting for a leader" : "comparing the copy with its source";
+        return copy == null || copy.lag() == null ? CopyPoller.awaited(copy) : "comparing the copy with its source";
     }
 }

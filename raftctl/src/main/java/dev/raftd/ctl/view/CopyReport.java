@@ -2,10 +2,12 @@ package dev.raftd.ctl.view;
 
 import dev.raftd.api.FollowStatus;
 import dev.raftd.api.FollowStatus.SourceStatus;
+import dev.raftd.api.FollowStatus.SwitchStatus;
 import dev.raftd.api.FollowStatus.VerifyResult;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.ctl.view.ClusterStatus.BusyMember;
 import dev.raftd.ctl.view.ClusterStatus.UnreachableMember;
+import dev.raftd.why.CauseCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param silent   the members whose state is unknown
 public record CopyReport(String state, boolean needsAttention, @Nullable String progress, @Nullable SourceStatus source,
         @Nullable Long revision, @Nullable MeasuredLag lag, List<CopyProblem> problems, List<Long> silent, boolean verifying,
-        @Nullable VerifyResult verification, List<String> warnings) {
+        @Nullable VerifyResult verification, List<String> warnings, @Nullable SwitchStatus lastSwitch) {
     /// The cluster was not started with `--follow`.
     public static final String NONE = "none";
     public static final String IMPORTING = "importing";
@@ -37,7 +39,7 @@ public record CopyReport(String state, boolean needsAttention, @Nullable String 
     }
 
     private static CopyReport withoutSource(String state, @Nullable String progress) {
-        return new CopyReport(state, false, progress, null, null, null, List.of(), List.of(), false, null, List.of());
+        return new CopyReport(state, false, progress, null, null, null, List.of(), List.of(), false, null, List.of(), null);
     }
 
     public static CopyReport of(ClusterStatus cluster) {
@@ -55,7 +57,7 @@ public record CopyReport(String state, boolean needsAttention, @Nullable String 
         }
         List<CopyProblem> problems = new ArrayList<>();
         MeasuredLag lag = null;
-        if (follow.state().equals(FollowStatus.STANDBY)) {
+        if (follow.followsSource()) {
             if (leader != null && follow.leading()) {
                 lag = new MeasuredLag(leader.self().id(), follow.lagRevisions(), follow.lagMillis());
             } else {
@@ -65,11 +67,14 @@ public record CopyReport(String state, boolean needsAttention, @Nullable String 
         } else if (follow.problem() != null) {
             problems.add(new CopyProblem(0, follow.problem()));
         }
+        if (follow.mayBlockSource(leader != null && follow.leading())) {
+            problems.addFirst(new CopyProblem(0, "the source is probably fenced, and refuses writes; " + CauseCode.SOURCE_FENCED.next()));
+        }
         List<Long> silent = Stream
                 .concat(cluster.unreachable().stream().map(UnreachableMember::id), cluster.busy().stream().map(BusyMember::id))
                 .filter(id -> copies.stream().noneMatch(member -> member.self().id() == id)).toList();
         return new CopyReport(follow.state(), follow.needsAttention() || !problems.isEmpty(), null, follow.source(), follow.revision(), lag,
-                List.copyOf(problems), silent, follow.verifying(), follow.verification(), follow.warnings());
+                List.copyOf(problems), silent, follow.verifying(), follow.verification(), follow.warnings(), follow.lastSwitch());
     }
 
     private static String withoutLeader(ClusterStatus cluster) {

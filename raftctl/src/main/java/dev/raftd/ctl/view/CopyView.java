@@ -3,6 +3,7 @@ package dev.raftd.ctl.view;
 import dev.raftd.MemberIds;
 import dev.raftd.api.FollowStatus;
 import dev.raftd.api.FollowStatus.SourceStatus;
+import dev.raftd.api.FollowStatus.SwitchStatus;
 import dev.raftd.api.FollowStatus.VerifyResult;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
@@ -11,10 +12,15 @@ import dev.raftd.ctl.view.CopyReport.CopyProblem;
 import dev.raftd.ctl.view.CopyReport.MeasuredLag;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The output of `raftctl follow`, and the line about a copy in `raftctl status`.
 public final class CopyView {
+    public static final String AFTER_SWITCH = "stop all members of the source soon, and then run 'raftctl follow finish'; "
+            + "never run 'etcdctl alarm disarm' on the source";
+    private static final Set<String> FOLLOWING = Set.of(FollowStatus.STANDBY, FollowStatus.FORWARDING, FollowStatus.SWITCHING);
     private static final int LABEL_COLUMNS = 14;
 
     private CopyView() {}
@@ -31,7 +37,7 @@ public final class CopyView {
                 + (source.version() == null ? "" : ", version " + source.version()) + ")", out);
         row(Style.PLAIN, "last contact", contact(source, nowMillis), out);
         row(Style.PLAIN, "revision", String.valueOf(copy.revision()), out);
-        if (copy.state().equals(FollowStatus.STANDBY)) {
+        if (FOLLOWING.contains(copy.state())) {
             row(Style.PLAIN, "lag", lag(copy.lag()), out);
         }
         copy.problems().forEach(problem -> row(Style.BAD, "problem", problem(copy, problem), out));
@@ -42,15 +48,63 @@ public final class CopyView {
         if (last != null) {
             row(Style.PLAIN, "verification", last.verdict() + ", " + time(last.timeMillis(), nowMillis) + ": " + last.detail(), out);
         }
-        if (copy.state().equals(FollowStatus.STANDBY) && (copy.verifying() || last == null)) {
+        if (FOLLOWING.contains(copy.state()) && (copy.verifying() || last == null)) {
             row(Style.PLAIN, "verification", copy.verifying() ? "in progress" : "none yet; run 'raftctl follow verify'", out);
         }
+        SwitchStatus lastSwitch = copy.lastSwitch();
+        if (lastSwitch != null) {
+            row(Style.PLAIN, "last switch", progress(lastSwitch), out);
+            strayWrites(lastSwitch, out);
+        }
+        warnings(copy, out);
+        if (copy.state().equals(FollowStatus.SWITCHED)) {
+            row(Style.PLAIN, "next", AFTER_SWITCH, out);
+        }
+    }
+
+    public static void warnings(CopyReport copy, LineOutput out) {
         copy.warnings().forEach(warning -> row(Style.PLAIN, "warning", warning, out));
+    }
+
+    private static String progress(SwitchStatus last) {
+        return last.step() + switch (last.step()) {
+            case SwitchStatus.CHECKING -> "";
+            case SwitchStatus.READY -> " (dry run): " + last.detail();
+            case SwitchStatus.PAUSING -> ": the fence is the source's CORRUPT alarm of member " + last.fence();
+            case SwitchStatus.DONE -> " at revision " + last.revision() + ", after a pause of " + last.pauseMillis() + " ms";
+            default -> ": " + last.detail();
+        };
+    }
+
+    private static void strayWrites(SwitchStatus last, LineOutput out) {
+        if (last.strayRevision() != 0) {
+            row(Style.BAD, "stray writes", revisions(last.strayRevision() - last.revision()) + " on the source after revision "
+                    + last.revision() + ", missing here" + (last.strayKeys().isEmpty() ? "" : "; first keys: " + last.strayKeys()), out);
+        }
+    }
+
+    /// The result of a dry run, and the consequence of a switch.
+    public static void beforeSwitch(CopyReport ready, LineOutput out) {
+        row(Style.PLAIN, "source", String.join(", ", Objects.requireNonNull(ready.source()).urls()), out);
+        row(Style.PLAIN, "checked", Objects.requireNonNull(ready.lastSwitch()).detail(), out);
+        warnings(ready, out);
+        row(Style.PLAIN, "way back", "after the switch, only by restoring a new source from a snapshot of this cluster", out);
+    }
+
+    public static void beforeFinish(SourceStatus source, @Nullable SwitchStatus last, LineOutput out) {
+        row(Style.PLAIN, "source", String.join(", ", source.urls()), out);
+        if (last != null) {
+            row(Style.PLAIN, "last switch", progress(last), out);
+            strayWrites(last, out);
+        }
     }
 
     private static String meaning(String state) {
         return switch (state) {
             case FollowStatus.STANDBY -> ": a read-only copy that follows its source";
+            case FollowStatus.FORWARDING -> ": a copy that follows its source, and sends the writes of its clients there";
+            case FollowStatus.SWITCHING -> ": writes wait while the copy replaces its source";
+            case FollowStatus.SWITCHED -> ": accepts writes, and still observes its former source";
             case FollowStatus.STOPPED -> ": a read-only copy that cannot follow its source again";
             case FollowStatus.PROMOTED -> ": no longer a copy; accepts writes";
             default -> "";
@@ -117,11 +171,17 @@ public final class CopyView {
         if (source == null || copy.state().equals(FollowStatus.PROMOTED)) {
             return;
         }
-        String extent = copy.state().equals(FollowStatus.STOPPED)
-                ? ", stopped at revision " + copy.revision()
-                : ", revision " + copy.revision() + ", lag " + lag(copy.lag());
+        String urls = String.join(",", source.urls());
+        String following = ", of " + urls + ", revision " + copy.revision() + ", lag " + lag(copy.lag());
+        String text = switch (copy.state()) {
+            case FollowStatus.STANDBY -> "read-only" + following;
+            case FollowStatus.STOPPED -> "read-only, of " + urls + ", stopped at revision " + copy.revision();
+            case FollowStatus.SWITCHED -> "switched from " + urls + ", accepts writes"
+                    + (copy.problems().isEmpty() ? "; stop the source, and then run 'raftctl follow finish'" : "");
+            default -> copy.state() + following;
+        };
         String problem = copy.problems().isEmpty() ? "" : "; " + problem(copy, copy.problems().getFirst());
         out.line(copy.needsAttention() ? Style.BAD : Style.PLAIN,
-                Printable.line("copy: read-only, of " + String.join(",", source.urls()) + extent + problem));
+                Printable.line("copy: " + text + problem));
     }
 }
