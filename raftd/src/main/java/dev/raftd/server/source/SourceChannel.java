@@ -163,6 +163,7 @@ final class SourceChannel implements AutoCloseable {
     private final SourceErrors errors;
     private final OkHttpClient http;
     private final AtomicReference<@Nullable Connection> firstConnection = new AtomicReference<>();
+    private volatile @Nullable Connection lastConnection;
     private volatile boolean isClosed;
 
     SourceChannel(String url, PortTls tls, boolean hasLogin) throws SourceException {
@@ -192,6 +193,7 @@ final class SourceChannel implements AutoCloseable {
 
     private Response onConnection(Interceptor.Chain chain) throws IOException {
         firstConnection.compareAndSet(null, chain.connection());
+        lastConnection = chain.connection();
         if (chain.request().body() instanceof Change && !Objects.equals(chain.connection(), firstConnection.get())) {
             throw new IOException("the connection has ended");
         }
@@ -234,6 +236,8 @@ final class SourceChannel implements AutoCloseable {
         if (!token.isEmpty()) {
             request.header("token", token);
         }
+        StreamLimit.repair(firstConnection.get());
+        StreamLimit.repair(lastConnection);
         return new Responses<>(http.newBuilder().readTimeout(silence).build().newCall(request.build()), parser, this::evictIfClosed);
     }
 
