@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.api.Paths;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -22,8 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 @Tag("soak-programs")
 final class KubernetesIT {
-    /// Reserved for documentation; nothing connects to it.
-    private static final String KUBEADM_ADDRESS = "192.0.2.1";
     private static final int OBJECTS = 60;
     private static final int PAGE = 25;
     private static final String NAMESPACES = "/api/v1/namespaces";
@@ -116,24 +113,19 @@ final class KubernetesIT {
         }
     }
 
-    /// kubeadm refuses to advertise a loopback address, so the test replaces its address, and the ports, in the manifest.
     @Test
     @Timeout(600)
     void apiServerWorksOnAMemberWithKubeadmsCertificatesAndFlags(@TempDir Path dir) throws Exception {
         assumeInstalled();
-        List<Integer> ports = Dist.freePorts(3);
-        List<String> flags = kubeadmFlags(dir).stream()
-                .map(flag -> flag.replace(KUBEADM_ADDRESS, "127.0.0.1").replace(":2379", ":" + ports.get(0))
-                        .replace(":2380", ":" + ports.get(1)).replace(":2381", ":" + ports.get(2)))
-                .toList();
+        KubeadmFiles kubeadm = new KubeadmFiles(dir);
+        KubeadmFiles.EtcdPorts ports = KubeadmFiles.EtcdPorts.reserve();
+        List<String> flags = kubeadm.etcdCommand(ports);
         assertThat(flags).contains("--client-cert-auth=true", "--peer-client-cert-auth=true");
         List<String> command = Dist.command("raftd", flags.toArray(String[]::new));
-        try (Member probes = new Member(1, "http://127.0.0.1:" + ports.get(2), dir.resolve("log"), command, Map.of())) {
+        try (Member probes = new Member(1, ports.probeUrl(), dir.resolve("log"), command, Map.of())) {
             probes.start();
             probes.awaitStartOrExit();
-            try (ApiServer api = new ApiServer(dir, List.of("--etcd-servers=https://127.0.0.1:" + ports.get(0),
-                    "--etcd-cafile=" + dir.resolve("pki/etcd/ca.crt"), "--etcd-certfile=" + dir.resolve("pki/apiserver-etcd-client.crt"),
-                    "--etcd-keyfile=" + dir.resolve("pki/apiserver-etcd-client.key")))) {
+            try (ApiServer api = new ApiServer(dir, kubeadm.apiServerFlags(ports))) {
                 api.awaitReady();
                 api.create(NAMESPACES, "test");
                 String before = version(api.get(MAPS));
@@ -145,40 +137,6 @@ final class KubernetesIT {
             assertThat(probes.get(Paths.STATUS).statusCode()).as("the port without TLS").isEqualTo(404);
             assertThat(probes.output()).doesNotContain("TLS with");
         }
-    }
-
-    /// The command line in kubeadm's manifest, which starts with `etcd`.
-    private static List<String> kubeadmFlags(Path dir) throws IOException, InterruptedException {
-        Path config = Files.writeString(dir.resolve("kubeadm.yaml"), """
-                apiVersion: kubeadm.k8s.io/v1beta4
-                kind: InitConfiguration
-                localAPIEndpoint: {advertiseAddress: ADDRESS}
-                nodeRegistration: {name: node, criSocket: "unix://DIR/none.sock"}
-                ---
-                apiVersion: kubeadm.k8s.io/v1beta4
-                kind: ClusterConfiguration
-                kubernetesVersion: VERSION
-                certificatesDir: DIR/pki
-                etcd: {local: {dataDir: DIR/data}}
-                """.replace("ADDRESS", KUBEADM_ADDRESS).replace("VERSION", kubeadm(dir, "version", "-o", "short").strip())
-                .replace("DIR", dir.toString()));
-        for (String name : List.of("etcd-ca", "etcd-server", "etcd-peer", "apiserver-etcd-client")) {
-            kubeadm(dir, "init", "phase", "certs", name, "--config", config.toString());
-        }
-        // a dry run writes the manifest to the given directory instead of /etc/kubernetes
-        kubeadm(dir, "init", "phase", "etcd", "local", "--config", config.toString(), "--dry-run");
-        try (Stream<Path> files = Files.walk(dir)) {
-            Path manifest = files.filter(file -> file.endsWith("etcd.yaml")).findFirst().orElseThrow();
-            return Files.readAllLines(manifest).stream().map(String::strip).dropWhile(line -> !line.equals("- etcd"))
-                    .takeWhile(line -> line.startsWith("- ")).map(line -> line.substring(2)).toList();
-        }
-    }
-
-    private static String kubeadm(Path dir, String... args) throws IOException, InterruptedException {
-        Dist.Result result = Dist.run("",
-                Stream.concat(Stream.of("env", "KUBEADM_INIT_DRYRUN_DIR=" + dir.resolve("dry-run"), "kubeadm"), Stream.of(args)).toList());
-        assertThat(result.status()).as(result.toString()).isZero();
-        return result.out();
     }
 
     private static void assumeInstalled() {

@@ -1,21 +1,16 @@
 package dev.raftd.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.TestPorts;
 import dev.raftd.api.Bytes;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -30,9 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak-programs")
 @Timeout(900)
 final class PatroniIT {
-    private static final Path POSTGRES = Path.of("/usr/lib/postgresql");
-    private static final String LEADER_KEY = "/service/test/leader";
-
     private final List<Member> members = new ArrayList<>();
     private final List<PatroniNode> nodes = new ArrayList<>();
 
@@ -46,17 +38,13 @@ final class PatroniIT {
 
     @Test
     void bootstrapsReplicatesSurvivesALostRaftLeaderAndFailsOver(@TempDir Path dir) throws Exception {
-        assumeTrue(Stream.of(System.getenv("PATH").split(":", -1)).anyMatch(d -> Files.isExecutable(Path.of(d, "patroni"))),
-                "patroni is not installed (Debian: patroni, python3-etcd)");
-        Optional<Path> binaries = postgresBinaries();
-        assumeTrue(binaries.isPresent(), "PostgreSQL is not installed (Debian: postgresql)");
-        Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxr-xr-x"));
+        PatroniNode.assumeInstalled();
         startMembers(dir);
 
-        PatroniNode primary = startNode("first", dir, binaries.get());
+        PatroniNode primary = startNode("first", dir);
         await("the bootstrap", () -> holder().equals(primary.name) && primary.isPrimary());
         assertThat(primary.sql("create table t (n int); insert into t values (1)")).endsWith("INSERT 0 1");
-        PatroniNode replica = startNode("second", dir, binaries.get());
+        PatroniNode replica = startNode("second", dir);
         await("the replica's base backup", () -> replica.sql("select sum(n) from t").equals("1"));
 
         JsonNode lock = leaderKey();
@@ -80,16 +68,6 @@ final class PatroniIT {
         assertThat(replica.sql("select sum(n) from t")).isEqualTo("7");
     }
 
-    private static Optional<Path> postgresBinaries() throws IOException {
-        if (!Files.isDirectory(POSTGRES)) {
-            return Optional.empty();
-        }
-        try (Stream<Path> versions = Files.list(POSTGRES)) {
-            return versions.map(version -> version.resolve("bin")).filter(bin -> Files.isExecutable(bin.resolve("initdb")))
-                    .max(Comparator.naturalOrder());
-        }
-    }
-
     private void startMembers(Path dir) throws IOException {
         List<String> peers = Stream.generate(TestPorts::reserveUrl).limit(3).toList();
         String cluster = "m0=" + peers.get(0) + ",m1=" + peers.get(1) + ",m2=" + peers.get(2);
@@ -108,9 +86,9 @@ final class PatroniIT {
         }
     }
 
-    private PatroniNode startNode(String name, Path dir, Path binaries) throws IOException {
+    private PatroniNode startNode(String name, Path dir) throws IOException {
         String hosts = members.stream().map(member -> "127.0.0.1:" + member.clientPort()).collect(Collectors.joining(","));
-        nodes.add(new PatroniNode(name, dir, binaries, hosts));
+        nodes.add(new PatroniNode(name, dir, hosts));
         nodes.getLast().start();
         return nodes.getLast();
     }
@@ -132,7 +110,7 @@ final class PatroniIT {
 
     private JsonNode leaderKey() throws InterruptedException {
         Member running = members.stream().filter(Member::isRunning).findFirst().orElseThrow();
-        return call(running, "kv/range", "{\"key\":\"" + Bytes.utf8(LEADER_KEY).toBase64() + "\"}").path("kvs").path(0);
+        return call(running, "kv/range", "{\"key\":\"" + Bytes.utf8(PatroniNode.LEADER_KEY).toBase64() + "\"}").path("kvs").path(0);
     }
 
     /// A missing node if the member does not answer.
