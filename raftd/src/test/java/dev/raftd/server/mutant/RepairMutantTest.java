@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestFactory;
 @Tag("full")
 @Tag("soak-mutants")
 class RepairMutantTest {
-    private static final int SEEDS_MAX = Integer.getInteger("mutant.seeds", 400);
+    private static final int SEEDS_MAX = 400;
     private static final Path TOP = Path.of(System.getProperty("top.dir"));
 
     /// @param seed the seed to try first; after a change of the program, others may be needed
@@ -70,23 +70,23 @@ class RepairMutantTest {
             Map.entry("promotesWithoutAdvancing", new Expected("PROMOTION", 1)));
 
     private static final Map<String, Expected> EXPECTED_OF_SWITCH = Map.ofEntries(
-            Map.entry("takesOverWithoutAFence", new Expected("ONE_WRITER", 1)),
-            Map.entry("ignoresAnotherFence", new Expected("ONE_WRITER", 1)),
+            Map.entry("takesOverWithoutAFence", new Expected("ONE_WRITER", 24)),
+            Map.entry("ignoresAnotherFence", new Expected("ONE_WRITER", 14)),
             Map.entry("trustsOneMember", new Expected("COMPLETE", 1)),
-            Map.entry("skipsTheLastLeases", new Expected("COMPLETE", 1)),
-            Map.entry("skipsTheLastCompaction", new Expected("COMPLETE", 1)),
-            Map.entry("clearsTheFenceBeforeTheAbort", new Expected("ONE_WRITER", 1)),
+            Map.entry("skipsTheLastLeases", new Expected("COMPLETE", 2)),
+            Map.entry("skipsTheLastCompaction", new Expected("COMPLETE", 2)),
+            Map.entry("clearsTheFenceBeforeTheAbort", new Expected("ONE_WRITER", 11)),
             Map.entry("clearsEveryOwnFence", new Expected("ONE_WRITER", 1)),
-            Map.entry("overlooksALateFence", new Expected("UNDONE", 1)),
-            Map.entry("waitsForTheOldLeader", new Expected("UNDONE", 1)),
+            Map.entry("overlooksALateFence", new Expected("UNDONE", 2)),
+            Map.entry("waitsForTheOldLeader", new Expected("UNDONE", 6)),
             Map.entry("overlooksOtherClients", new Expected("REFUSES", 1)),
-            Map.entry("repeatsAnUnknownWrite", new Expected("AT_MOST_ONCE", 1)),
+            Map.entry("repeatsAnUnknownWrite", new Expected("AT_MOST_ONCE", 4)),
             Map.entry("answersBeforeTheCopyHasIt", new Expected("NO_LOST_WRITE", 1)),
             Map.entry("compactsAheadOfTheCopy", new Expected("NEEDLESS_STOP", 1)),
             Map.entry("expiresInheritedLeases", new Expected("LEASE_KEPT", 1)),
-            Map.entry("takesSilenceForAStop", new Expected("LEASE_KEPT", 1)),
-            Map.entry("finishesWithoutNewTime", new Expected("LEASE_KEPT", 1)),
-            Map.entry("trustsAListedFence", new Expected("FENCED_AGAIN", 1)),
+            Map.entry("takesSilenceForAStop", new Expected("LEASE_KEPT", 16)),
+            Map.entry("finishesWithoutNewTime", new Expected("LEASE_KEPT", 6)),
+            Map.entry("trustsAListedFence", new Expected("FENCED_AGAIN", 6)),
             Map.entry("ignoresNewUsers", new Expected("COMPLETE", 1)));
 
     /// Returns the violated invariant of a seed, or an empty string. Its interface uses only JDK types, which all class loaders share.
