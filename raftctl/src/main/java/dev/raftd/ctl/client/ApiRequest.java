@@ -1,5 +1,7 @@
 package dev.raftd.ctl.client;
 
+import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Problem;
 import org.jspecify.annotations.Nullable;
 
 /// An API request.
@@ -24,6 +26,20 @@ public record ApiRequest<T>(String method, String target, byte @Nullable [] body
         if ((safety == Safety.REPEATABLE_WRITE) != (id != null)) {
             throw new IllegalArgumentException("a request id is required for repeatable writes and not allowed otherwise");
         }
+    }
+
+    /// Whether the attempt was refused only because this write has an id, which a forwarding copy cannot send to its source.
+    public boolean isRefusedForId(Attempt<T> attempt) {
+        return attempt instanceof Attempt.RefusedRequest<T>(Problem problem) && isRefusedForId(problem);
+    }
+
+    boolean isRefusedForId(Problem problem) {
+        return id != null && problem.code().equals(ErrorCode.NOT_REPEATABLE.toString()) && !problem.mayBeApplied();
+    }
+
+    /// The same write, to be sent only once.
+    public ApiRequest<T> withoutId() {
+        return new ApiRequest<>(method, target, body, answer, Safety.WRITE, null);
     }
 
     static <T> ApiRequest<T> read(String target, Class<T> answer) {

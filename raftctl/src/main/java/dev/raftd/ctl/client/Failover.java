@@ -23,6 +23,7 @@ final class Failover {
                     ErrorCode.MEMBER_REMOVED, ErrorCode.STATE_DIFFERS, ErrorCode.NO_SPACE, ErrorCode.TOO_MANY_CONNECTIONS,
                     ErrorCode.TIMEOUT)
             .map(ErrorCode::toString).collect(Collectors.toUnmodifiableSet());
+    private static final String READ_FIRST = "read before you write again";
 
     private final MemberConnections transport;
     private final List<Endpoint> endpoints;
@@ -89,8 +90,26 @@ final class Failover {
         throw failures.toException(Safety.READ);
     }
 
+    /// A forwarding copy refuses a write with an id, so the write is then sent once without it.
     <T> T send(ApiRequest<T> request, Duration timeLimit) throws RequestException {
         long deadlineNanos = System.nanoTime() + timeLimit.toNanos();
+        try {
+            return sendUntil(request, deadlineNanos);
+        } catch (RequestException e) {
+            // after an attempt that may have been applied, the problem is an unknown outcome instead
+            if (!request.isRefusedForId(e.problem())) {
+                throw e;
+            }
+        }
+        try {
+            // a new time limit, because a write that runs out of time has an unknown outcome
+            return sendInTurn(request.withoutId(), System.nanoTime() + timeLimit.toNanos());
+        } catch (RequestException e) {
+            throw e.problem().mayBeApplied() ? e.reworded(e.problem().detail(), READ_FIRST) : e;
+        }
+    }
+
+    private <T> T sendUntil(ApiRequest<T> request, long deadlineNanos) throws RequestException {
         if (request.safety() == Safety.WRITE || endpoints.size() == 1) {
             return sendInTurn(request, deadlineNanos);
         }
@@ -156,6 +175,9 @@ final class Failover {
                 preferred.set(done.position);
                 return answer;
             }
+            if (request.isRefusedForId(done.attempt)) {
+                preferred.set(done.position);
+            }
             failures.hasRunningAttempt = attempts.hasPending();
             failures.add(endpoints.get(done.position), done.attempt, request.safety());
         }
@@ -166,7 +188,7 @@ final class Failover {
         private final StringBuilder reasons = new StringBuilder();
         private boolean hasLostAttempt;
         private boolean hasRunningAttempt;
-        /// The last error with an unknown outcome; if there is none, the first error.
+        /// The last error with an unknown outcome; if there is none, `not_repeatable` or else the first error.
         private @Nullable Problem refusal;
         /// The next step after the first failed handshake.
         private @Nullable String tlsNext;
@@ -207,13 +229,15 @@ final class Failover {
         private void addRefusal(Endpoint endpoint, Problem problem, Safety safety) throws RequestException {
             boolean unknown = problem.outcome() == Outcome.UNKNOWN;
             add(endpoint, problem.code());
-            if (!RETRIABLE_ERRORS.contains(problem.code()) || (unknown && safety == Safety.WRITE)) {
+            // the write can be sent without its id only if the running attempts are refused, too
+            boolean awaitsOthers = hasRunningAttempt && problem.code().equals(ErrorCode.NOT_REPEATABLE.toString());
+            if (!(awaitsOthers || RETRIABLE_ERRORS.contains(problem.code())) || (unknown && safety == Safety.WRITE)) {
                 throw mayBeApplied() && !Attempt.RefusedRequest.settlesEarlierAttempts(problem) && safety != Safety.READ
                         ? outcomeUnknown(safety)
                         : RequestException.refused(problem);
             }
             // An unknown outcome is more important than the other failures.
-            if (refusal == null || unknown) {
+            if (refusal == null || unknown || (awaitsOthers && refusal.outcome() != Outcome.UNKNOWN)) {
                 refusal = problem;
             }
         }
@@ -227,7 +251,7 @@ final class Failover {
 
         private RequestException outcomeUnknown(Safety safety) {
             return RequestException.outcomeUnknown("the request was sent, but its outcome is unknown: " + reasons,
-                    safety == Safety.WRITE ? ErrorCode.CHANGE_OUTCOME_UNKNOWN.next() : "read before you write again");
+                    safety == Safety.WRITE ? ErrorCode.CHANGE_OUTCOME_UNKNOWN.next() : READ_FIRST);
         }
 
         RequestException unreachable() {

@@ -14,7 +14,9 @@ final class GatewayErrors {
     /// Starts the errors that etcd does not have.
     private static final String OWN_PREFIX = "raftd: ";
     private static final String READ_ONLY_COPY = "this cluster is a read-only copy of another one";
-    private static final String SOURCE_UNAVAILABLE = "this copy cannot confirm a linearizable read";
+    /// The calls that a copy has not sent to its source.
+    private static final Set<String> SOURCE_UNAVAILABLE = Set.of("this copy cannot confirm a linearizable read",
+            "this copy cannot forward the call");
     private static final int RESOURCE_EXHAUSTED = 8;
     private static final int UNAVAILABLE = 14;
     /// gRPC's InvalidArgument, NotFound, PermissionDenied, FailedPrecondition, OutOfRange and Unauthenticated: nothing was applied.
@@ -54,7 +56,7 @@ final class GatewayErrors {
         if (message.startsWith(OWN_PREFIX + READ_ONLY_COPY)) {
             return refusal(status, ErrorCode.READ_ONLY_COPY, READ_ONLY_COPY, refused);
         }
-        if (message.startsWith(OWN_PREFIX + SOURCE_UNAVAILABLE)) {
+        if (SOURCE_UNAVAILABLE.stream().anyMatch(start -> message.startsWith(OWN_PREFIX + start))) {
             return refusal(status, ErrorCode.SOURCE_UNAVAILABLE, message.substring(OWN_PREFIX.length()), refused);
         }
         String detail = message.startsWith(PREFIX) ? message.substring(PREFIX.length()) : message;

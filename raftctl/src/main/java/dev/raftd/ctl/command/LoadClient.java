@@ -64,7 +64,11 @@ sealed interface LoadClient extends AutoCloseable {
 
         private CallOutcome attempt(Endpoint endpoint, ApiRequest<Void> request) {
             boolean write = request.safety() != ApiRequest.Safety.READ;
-            return switch (connections.attempt(endpoint, request, timeout)) {
+            Attempt<Void> attempt = connections.attempt(endpoint, request, timeout);
+            if (request.isRefusedForId(attempt)) {
+                return attempt(endpoint, request.withoutId());
+            }
+            return switch (attempt) {
                 case Attempt.Answered<Void> _ -> CallOutcome.ANSWERED;
                 case Attempt.RefusedRequest<Void>(var problem) -> {
                     refusal = problem.detail() + "; " + problem.next();
