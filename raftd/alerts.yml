@@ -184,13 +184,22 @@ groups:
           next: "Run 'raftctl follow status'. The copy stops if the source compacts the missing revisions."
           cause: "copy_behind; 'raftctl why --explain copy_behind' explains it"
       - alert: RaftdCopyFails
-        expr: raftd_follow_failing == 1
+        expr: raftd_follow_failing == 1 and raftd_follow_stopped
         for: 3m
         labels: {severity: warning, why: copy_behind}
         annotations:
           summary: "{{ $labels.instance }} cannot use the source of the copy, or cannot store its changes"
           next: "Run 'raftctl follow status' to see the error."
           cause: "copy_behind; 'raftctl why --explain copy_behind' explains it"
+      # A cluster that has switched does not export raftd_follow_stopped.
+      - alert: RaftdSourceInUse
+        expr: max by (job, namespace, cluster) (raftd_follow_failing unless raftd_follow_stopped) == 1
+        for: 1m
+        labels: {severity: warning, why: source_in_use}
+        annotations:
+          summary: "{{ $labels.job }} has switched and serves writes, but its former source may still be in use"
+          next: "Run 'raftctl follow status'. Move the remaining clients, stop the source, and run 'raftctl follow finish'."
+          cause: "source_in_use; 'raftctl why --explain source_in_use' explains it"
       - alert: RaftdStoreFilling
         expr: raftd_client_trouble{code="store_filling"} == 1
         for: 1m

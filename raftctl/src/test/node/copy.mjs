@@ -27,6 +27,9 @@ try {
     page.setDefaultTimeout(TIMEOUT_MILLIS);
     await page.goto(url);
     await shows(page, '#summary', /read-only copy of http:\S+, lag \d+ ms/);
+    await fetch(`${url}/v1/follow/forward`, {method: 'POST'});
+    await shows(page, '#summary', /forwarding copy of http:\S+, lag \d+ ms/);
+    await fetch(`${url}/v1/follow/forward?off=true`, {method: 'POST'});
 
     await source('kill');
     await shows(page, '#health.warning', 'Copying from the source fails');

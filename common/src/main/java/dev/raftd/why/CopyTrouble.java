@@ -6,9 +6,11 @@ import dev.raftd.api.FollowStatus;
 import dev.raftd.api.StatusResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reports a copy that has stopped, fails or lags, and replaces the advice that does not work on a copy.
+/// Reports a copy that has stopped, fails or lags, and a source that a switch has left fenced or in use. Replaces the advice that does not
+/// work on a copy.
 record CopyTrouble(ClusterState state) {
     /// Separates a member's problem from its next step.
     private static final String SEPARATOR = "; ";
@@ -19,19 +21,32 @@ record CopyTrouble(ClusterState state) {
     private static final String LAG_NEXT = "check the network to the source, and the disks and the CPU of the copy; "
             + "it must catch up before the source compacts the missing revisions";
     private static final String DISARM = "etcdctl alarm disarm";
+    private static final Set<CauseCode> NO_QUORUM = Set.of(CauseCode.MAJORITY_LOST, CauseCode.QUORUM_LOST);
 
     Diagnosis addTo(Diagnosis original) {
         FollowStatus newest = newest();
-        if (newest == null || !newest.refusesWrites()) {
+        if (newest == null || newest.state().equals(FollowStatus.PROMOTED)) {
             return original;
         }
+        Evidence leader = state.leader();
+        FollowStatus copying = leader == null ? null : follow(leader);
+        if (newest.state().equals(FollowStatus.SWITCHED)) {
+            return leader == null || copying == null ? original : afterSwitch(original, leader.id(), copying);
+        }
         Diagnosis diagnosis = original.withCauses(original.healthy(), original.causes().stream().map(CopyTrouble::onCopy).toList());
+        boolean isFenced = lacksLeader(original) ? newest.mayBlockSource(false) : copying != null && copying.mayBlockSource(true);
+        if (isFenced) {
+            // before the causes of single members, because the source's clients are affected too
+            diagnosis = diagnosis.withProblems(List.of(fenced(copying == null ? newest : copying)),
+                    code -> code.compareTo(CauseCode.PARTITION) <= 0);
+        }
         if (newest.state().equals(FollowStatus.STOPPED)) {
             return withOutage(diagnosis,
                     reported(CauseCode.COPY_STOPPED, 0, "the copy has stopped at revision " + newest.revision(), newest));
         }
-        Evidence leader = state.leader();
-        FollowStatus copying = leader == null ? null : follow(leader);
+        if (isFenced) {
+            return diagnosis;
+        }
         List<Cause> minor = new ArrayList<>();
         if (leader != null && copying != null && copying.problem() != null) {
             diagnosis = withOutage(diagnosis, reported(CauseCode.COPY_BEHIND, leader.id(), "copying from the source fails", copying));
@@ -43,6 +58,37 @@ record CopyTrouble(ClusterState state) {
         if (copying == null || copying.problem() == null) {
             minor.addAll(followers());
         }
+        return withMinor(diagnosis, minor);
+    }
+
+    /// Only the leader observes the source.
+    private static Diagnosis afterSwitch(Diagnosis diagnosis, long leader, FollowStatus follow) {
+        if (follow.problem() == null || !follow.state().equals(FollowStatus.SWITCHED)) {
+            return diagnosis;
+        }
+        return withMinor(diagnosis,
+                List.of(reported(CauseCode.SOURCE_IN_USE, leader, "this cluster has switched, but its source needs attention", follow)));
+    }
+
+    private boolean lacksLeader(Diagnosis diagnosis) {
+        return (state.leader() == null && state.reportedLeader().isEmpty())
+                || diagnosis.causes().stream().map(Cause::code).anyMatch(NO_QUORUM::contains);
+    }
+
+    private static Cause fenced(FollowStatus follow) {
+        List<String> evidence = new ArrayList<>(evidence(follow));
+        FollowStatus.SwitchStatus last = follow.lastSwitch();
+        if (last != null) {
+            evidence.add("the switch is " + last.step() + ", and its fence is the source's CORRUPT alarm of member " + last.fence());
+        }
+        if (follow.problem() != null) {
+            evidence.add(follow.problem());
+        }
+        return new Cause(CauseCode.SOURCE_FENCED, 0, "an unfinished switch has probably left the source fenced, so it refuses writes",
+                CauseCode.SOURCE_FENCED.next(), evidence, 0);
+    }
+
+    private static Diagnosis withMinor(Diagnosis diagnosis, List<Cause> minor) {
         boolean hasTrouble = !diagnosis.healthy();
         return diagnosis.withProblems(minor, code -> hasTrouble && code != CauseCode.IN_FLIGHT);
     }

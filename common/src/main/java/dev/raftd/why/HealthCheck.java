@@ -8,7 +8,7 @@ import java.util.Set;
 public record HealthCheck(Severity severity, Diagnosis diagnosis) {
     /// Causes with which writes or linearizable reads fail even if the members work and reach each other.
     private static final Set<CauseCode> OUTAGES = Set.of(CauseCode.MAJORITY_LOST, CauseCode.QUORUM_LOST, CauseCode.STORE_FULL,
-            CauseCode.UNCOMMITTED_LIMIT, CauseCode.COPY_STOPPED);
+            CauseCode.UNCOMMITTED_LIMIT, CauseCode.SOURCE_FENCED, CauseCode.COPY_STOPPED);
     /// The default request timeout. A write that needs a member this far behind times out.
     private static final long LAG_MILLIS_MAX = 5_000;
 

@@ -67,6 +67,67 @@ class CopyTroubleTest extends ThreeMembers {
         assertThat(why(new WhyQuestion.Newest(), down, two).causes()).extracting(Cause::code).contains(CauseCode.COPY_STOPPED);
     }
 
+    private void switching(String state, String step, String problem) {
+        FollowStatus.SwitchStatus last = new FollowStatus.SwitchStatus(50, step, "", "77", 0, 0, 0, "");
+        FollowStatus.SourceStatus source = follow(state, true, 0, null).source();
+        one.follow = new FollowStatus(state, source, true, 7, 0, 0, problem, false, null, List.of(), last);
+        two.follow = new FollowStatus(state, source, false, 7, 0, 0, null, false, null, List.of(), last);
+        three.follow = two.follow;
+    }
+
+    private List<CauseCode> withoutQuorum() {
+        two.lead = 0;
+        List<SilentMember> down = List.of(silent(1, SilentMember.FailureKind.REFUSED), silent(3, SilentMember.FailureKind.REFUSED));
+        return why(new WhyQuestion.Newest(), down, two).causes().stream().map(Cause::code).toList();
+    }
+
+    @Test
+    void aCopyThatForwardsOrSwitchesLagsAndFailsLikeAStandby() {
+        for (String state : List.of(FollowStatus.FORWARDING, FollowStatus.SWITCHING)) {
+            all(state, null);
+            assertThat(newest().healthy()).isTrue();
+            one.follow = follow(state, true, 12_000, null);
+            assertThat(newest().headline()).startsWith("the copy is 12.0 s behind");
+            all(state, "no answer");
+            assertThat(newest().headline()).isEqualTo("copying from the source fails: no answer");
+        }
+    }
+
+    @Test
+    void aPauseWithoutAQuorumLeavesTheSourceFenced() {
+        switching(FollowStatus.SWITCHING, FollowStatus.SwitchStatus.PAUSING, null);
+        assertThat(newest().healthy()).isTrue();
+        assertThat(withoutQuorum()).startsWith(CauseCode.SOURCE_FENCED);
+        switching(FollowStatus.FORWARDING, FollowStatus.SwitchStatus.UNDOING, null);
+        assertThat(withoutQuorum()).contains(CauseCode.SOURCE_FENCED);
+        switching(FollowStatus.FORWARDING, FollowStatus.SwitchStatus.UNDONE, null);
+        assertThat(withoutQuorum()).doesNotContain(CauseCode.SOURCE_FENCED);
+    }
+
+    @Test
+    void aFenceThatCannotBeClearedIsCritical() {
+        switching(FollowStatus.STANDBY, FollowStatus.SwitchStatus.UNDOING, null);
+        assertThat(newest().healthy()).isTrue();
+        switching(FollowStatus.STANDBY, FollowStatus.SwitchStatus.UNDOING, "no answer; check the source");
+        assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.SOURCE_FENCED);
+        assertThat(newest().first().next()).contains("only after stopping all members of the copy for good");
+        assertThat(newest().first().evidence()).anyMatch(line -> line.endsWith("member 77")).contains("no answer; check the source");
+        assertThat(severity()).isEqualTo(HealthCheck.Severity.CRITICAL);
+    }
+
+    @Test
+    void aSourceThatIsInUseAfterASwitchIsAWarning() {
+        switching(FollowStatus.SWITCHED, FollowStatus.SwitchStatus.DONE, null);
+        assertThat(newest().healthy()).isTrue();
+        switching(FollowStatus.SWITCHED, FollowStatus.SwitchStatus.DONE, "lease 1 is kept alive; move that client");
+        assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.SOURCE_IN_USE);
+        assertThat(newest().headline()).isEqualTo("this cluster has switched, but its source needs attention: lease 1 is kept alive");
+        assertThat(newest().first().next()).isEqualTo("move that client");
+        assertThat(severity()).isEqualTo(HealthCheck.Severity.WARNING);
+        one.alarms = List.of(new Alarm("store_full", "the store is full", "delete keys"));
+        assertThat(newest().first().next()).startsWith("delete keys");
+    }
+
     @Test
     void onlyAPromotedCopyIsAdvisedToDeleteKeys() {
         one.alarms = List.of(new Alarm("store_full", "the store is full", "delete keys"));

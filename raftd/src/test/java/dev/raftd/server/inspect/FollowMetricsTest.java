@@ -30,6 +30,13 @@ class FollowMetricsTest {
     }
 
     @Test
+    void aSwitchedClusterExportsOnlyWhetherItsSourceIsInUse() throws IOException {
+        assertThat(samples(FollowStatus.FORWARDING, true, null)).isEqualTo(samples(FollowStatus.STANDBY, true, null));
+        assertThat(samples(FollowStatus.SWITCHED, true, null)).containsExactly("raftd_follow_failing 0.0");
+        assertThat(samples(FollowStatus.SWITCHED, true, "a lease is kept alive")).containsExactly("raftd_follow_failing 1.0");
+    }
+
+    @Test
     void aStoppedCopyDoesNotAlsoFail() throws IOException {
         assertThat(samples(FollowStatus.STOPPED, false, "restored")).containsExactly("raftd_follow_failing 0.0",
                 "raftd_follow_stopped 1.0");

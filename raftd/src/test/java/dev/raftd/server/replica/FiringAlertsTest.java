@@ -207,6 +207,7 @@ class FiringAlertsTest {
                         site -> Gauge.builder().name("raftd_backup_lost_revisions").register(site.registry).set(50)),
                 new AlertFault("RaftdCopyStopped", site -> follow(site, FollowStatus.STOPPED, 0, "the source was restored")),
                 new AlertFault("RaftdCopyBehind", site -> follow(site, FollowStatus.STANDBY, 31_000, null)),
+                new AlertFault("RaftdSourceInUse", site -> follow(site, FollowStatus.SWITCHED, 0, "a lease is kept alive")),
                 new AlertFault("RaftdCopyFails", site -> follow(site, FollowStatus.STANDBY, 0, "no answer")),
                 new AlertFault("RaftdStoreFilling", site -> space(site, 120_000, List.of())),
                 new AlertFault("RaftdLeasesExpired",

@@ -9,7 +9,8 @@ import {ROLES} from './model.js';
 const REFRESH_MILLIS = 2000;
 const SIGNS = {good: '✓', warning: '!', bad: '✕', unknown: '?'};
 /** Causes with which the cluster accepts no writes or a copy has stopped, although all members may answer. */
-const OUTAGES = new Set(['store_full', 'disk_full', 'quorum_lost', 'majority_lost', 'partition', 'state_differs', 'lost_data', 'copy_stopped']);
+const OUTAGES = new Set(['store_full', 'disk_full', 'quorum_lost', 'majority_lost', 'partition', 'state_differs', 'lost_data', 'copy_stopped',
+    'source_fenced']);
 
 export class Health {
     #login;
@@ -67,7 +68,11 @@ function copyText(members, leader) {
     if (!follow || follow.state === 'promoted') {
         return '';
     }
-    const copy = ` · read-only copy of ${visible(follow.source.urls.join(', '))}`;
+    const source = visible(follow.source.urls.join(', '));
+    if (follow.state === 'switched') {
+        return ` · switched from ${source}, not finished`;
+    }
+    const copy = ` · ${['forwarding', 'switching'].includes(follow.state) ? follow.state : 'read-only'} copy of ${source}`;
     if (follow.state === 'stopped') {
         return `${copy}, stopped at revision ${follow.revision}`;
     }
