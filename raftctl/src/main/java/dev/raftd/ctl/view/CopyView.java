@@ -35,7 +35,10 @@ public final class CopyView {
         row(copy.needsAttention() ? Style.BAD : Style.GOOD, "state", copy.state() + meaning(copy.state()), out);
         row(Style.PLAIN, "source", String.join(", ", source.urls()) + " (cluster " + source.clusterId()
                 + (source.version() == null ? "" : ", version " + source.version()) + ")", out);
-        row(Style.PLAIN, "last contact", contact(source, nowMillis), out);
+        // after a switch, the leader still calls the source but no longer records the time
+        if (!copy.state().equals(FollowStatus.SWITCHED)) {
+            row(Style.PLAIN, "last contact", contact(source, nowMillis), out);
+        }
         row(Style.PLAIN, "revision", String.valueOf(copy.revision()), out);
         if (FOLLOWING.contains(copy.state())) {
             row(Style.PLAIN, "lag", lag(copy.lag()), out);

@@ -177,7 +177,7 @@ class FollowSwitchCommandTest {
         reports(FollowStatus.SWITCHED, new SwitchStatus(60, SwitchStatus.DONE, "", "77", 7, 85, 9, "\"a\""), true, "the fence was lifted");
         Run run = ctl.run("follow", "status");
         assertThat(run.status()).isEqualTo(1);
-        assertThat(run.out()).doesNotContain("lag ").contains("""
+        assertThat(run.out()).doesNotContain("lag ", "last contact").contains("""
                 problem       the fence was lifted
                 last switch   done at revision 7, after a pause of 85 ms
                 stray writes  2 revisions on the source after revision 7, missing here; first keys: "a"

@@ -53,6 +53,7 @@ class SwitchCommandsIT {
         expect("del size", 0);
         expect("lock door -- true", 0);
         assertThat(source.etcdctl("get", "--prefix", "")).isEqualTo("colour\nblue\n");
+        expect("bench put --clients 1 --keys 5 --warmup 1s --duration 2s", 0);
         expect("follow verify", 0, "equal: ");
         expect("status", 0, "copy: forwarding, of " + source.url());
         expect("follow forward --off", 0, "standby: ");
