@@ -25,7 +25,9 @@ final class FormatLevelTest {
     private final StoreDriver driver = new StoreDriver();
 
     @ParameterizedTest
-    @CsvSource({"0, 1, command format 0", "7, 1, command format 7", "5, 26, command kind 26 in format 5",
+    @CsvSource({"0, 1, command format 0", "8, 1, command format 8", "6, 35, command kind 35 in format 6",
+            "7, 40, command kind 40 in format 7",
+            "5, 26, command kind 26 in format 5",
             "3, 22, command kind 22 in format 3", "255, 1, command format 255",
             "1, 4, command kind 4 in format 1",
             "2, 0, command kind 0 in format 2", "2, 9, command kind 9 in format 2", "3, 200, command kind 200 in format 3"})
@@ -66,9 +68,9 @@ final class FormatLevelTest {
         snapshot[SNAPSHOT_FORMAT_OFFSET]++;
         StoreTally later = new StoreTally();
         later.add(snapshot);
-        assertThatThrownBy(later::requireKnownFormat).hasMessageContaining("format 8");
+        assertThatThrownBy(later::requireKnownFormat).hasMessageContaining("format 9");
         SnapshotDecoder decoder = new SnapshotDecoder();
-        assertThatThrownBy(() -> decoder.add(snapshot)).hasMessageContaining("unsupported snapshot format 8");
+        assertThatThrownBy(() -> decoder.add(snapshot)).hasMessageContaining("unsupported snapshot format 9");
         assertThat(decoder.isNewerFormat()).isTrue();
     }
 
