@@ -27,7 +27,7 @@ final class ErrorMappingTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "STORE_FULL")
     void aWriteThatMayBeAppliedNeverLooksRejected(ErrorCode code) {
         GrpcStatus expected = switch (code) {
             case INTERNAL -> new GrpcStatus(GrpcCode.UNKNOWN, "detail");
@@ -39,6 +39,14 @@ final class ErrorMappingTest {
         assertThat(statuses(new Failure(code, "detail", Outcome.UNKNOWN))).containsOnly(expected);
         assertThat(statuses(new Failure(code, "detail", Outcome.APPLIED))).containsOnly(expected);
         assertThat(Problem.of(code, "detail", Outcome.UNKNOWN, "").next()).containsPattern("before you (repeat|write again)");
+    }
+
+    /// etcd also applies the write that crosses its quota, and reports this error for it.
+    @Test
+    void theQuotaOfACopysSourceIsReportedAsEtcdReportsIt() {
+        assertThat(EtcdErrors.of(Failure.unknown(ErrorCode.STORE_FULL, "detail"))).isEqualTo(EtcdErrors.SPACE_EXCEEDED);
+        assertThat(Problem.of(ErrorCode.STORE_FULL, "detail", Outcome.UNKNOWN, "").next())
+                .containsPattern("before you (repeat|write again)");
     }
 
     @ParameterizedTest

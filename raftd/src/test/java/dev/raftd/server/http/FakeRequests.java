@@ -4,6 +4,7 @@ import dev.raftd.api.Alarm;
 import dev.raftd.api.ChangePreview;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
+import dev.raftd.api.FollowStatus;
 import dev.raftd.api.IncidentsResponse;
 import dev.raftd.api.JourneyPart;
 import dev.raftd.api.JourneyPart.JourneyStage;
@@ -126,6 +127,7 @@ public final class FakeRequests implements Requests, Inspection {
     public volatile MembersResponse members = MEMBERS;
     volatile JourneyPart journey = JOURNEY;
     volatile String slowestWatchKeys = "";
+    volatile @Nullable FollowStatus follow;
     /// A member's command that overtakes the next write in the log.
     volatile @Nullable Command beforeNextWrite;
     volatile String entryText = "put a";
@@ -330,7 +332,8 @@ public final class FakeRequests implements Requests, Inspection {
                 new DiskStatus(false, 1 << 30, 0, new ScrubStatus(0, new ScrubPass(0, 0), 0, 0, 0)), alarms, 9, 1_000,
                 new ActivityStatus(new Totals(2, 2, 1, 1, 1), new DiskTotals(2, 2, 2_000_000, 1_500_000, 1_500_000),
                         new MessageTotals(9, 9),
-                        new Queues(0, 0, 0, 0), 0, null));
+                        new Queues(0, 0, 0, 0), 0, null),
+                null, null, null, follow);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.raftd.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.FollowStatus;
 import dev.raftd.server.auth.SimpleTokens;
 import dev.raftd.server.etcd.EtcdApi;
 import dev.raftd.server.kv.AuthCommand;
@@ -282,6 +283,19 @@ final class UsersTest extends UsersServerTest {
             assertThat(complete).contains("secret*");
             assertThat(withoutPeriods(as(guest, "GET " + path).body())).isEqualTo(withoutPeriods(complete.replace("secret*", "")));
         }
+    }
+
+    @Test
+    void onlyRootSeesTheKeysThatAFencedSourceHasChanged() throws IOException {
+        FollowStatus.SourceStatus source = new FollowStatus.SourceStatus(List.of("http://a:1"), "1", null, 3, 0);
+        requests.follow = new FollowStatus(FollowStatus.SWITCHED, source, true, 2, 0, 0, null, false, null, List.of(),
+                new FollowStatus.SwitchStatus(5, FollowStatus.SwitchStatus.DONE, "", "1", 2, 40, 3, "secret"));
+
+        for (String path : List.of("/v1/status", "/v1/why", "/v1/overview")) {
+            assertThat(as(root, "GET " + path).body()).as(path).contains("\"strayKeys\":\"secret\"");
+            assertThat(as(guest, "GET " + path).body()).as(path).contains("\"strayRevision\":3").doesNotContain("secret");
+        }
+        assertThat(as(root, "GET /v1/why?keys=false").body()).contains("\"strayRevision\":3").doesNotContain("secret");
     }
 
     private static String withoutPeriods(String evidence) {
