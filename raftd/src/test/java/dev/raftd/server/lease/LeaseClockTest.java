@@ -40,6 +40,50 @@ final class LeaseClockTest {
     }
 
     @Test
+    void aHeldLeaseExpiresOnlyAfterItsRelease() {
+        Lease other = new Lease(8, 2, 2);
+        leadAndGrant(List.of(lease, other));
+        clock.holds().release(7);
+        assertThat(clock.ticked(21, lease::equals)).as("a release before the deadline does not count").containsExactly(other);
+        clock.ended(8);
+        assertThat(clock.ticked(100, lease::equals)).isEmpty();
+        assertThat(clock.holds().waiting()).containsExactly(7L);
+        assertThat(clock.time(7)).isEqualTo(new LeaseTime(7, 2, 0));
+        clock.holds().release(7);
+        assertThat(clock.holds().waiting()).isEmpty();
+        assertThat(clock.ticked(103, lease::equals)).containsExactly(lease);
+        assertThat(clock.ticked(103 + RETRY_TICKS, lease::equals)).as("the retry needs no release").containsExactly(lease);
+    }
+
+    @Test
+    void aRenewalOfAHeldLeaseCancelsItsRelease() {
+        leadAndGrant(List.of(lease));
+        clock.ticked(21, lease::equals);
+        clock.holds().release(7);
+        assertThat(clock.renew(7, 21)).isTrue();
+        assertThat(clock.ticked(41, lease::equals)).isEmpty();
+        assertThat(clock.holds().waiting()).isEmpty();
+        assertThat(clock.ticked(42, lease::equals)).isEmpty();
+        assertThat(clock.holds().waiting()).containsExactly(7L);
+    }
+
+    @Test
+    void aReleaseEndsWithItsLeaseAndWithTheLeadership() {
+        leadAndGrant(List.of(lease));
+        clock.ticked(21, lease::equals);
+        clock.holds().release(7);
+        clock.ended(7);
+        clock.granted(lease);
+        assertThat(clock.ticked(100, lease::equals)).isEmpty();
+        clock.holds().release(7);
+        clock.lead(2, List.of(lease), LeaseCheckpoints.NONE);
+        assertThat(clock.ticked(200, lease::equals)).isEmpty();
+        assertThat(clock.holds().waiting()).containsExactly(7L);
+        clock.follow();
+        assertThat(clock.holds().waiting()).isEmpty();
+    }
+
+    @Test
     void anExpiredLeaseCannotBeRenewed() {
         leadAndGrant(List.of(lease));
         clock.ticked(21);
