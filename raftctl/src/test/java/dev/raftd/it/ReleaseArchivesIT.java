@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.raftd.api.FollowStatus;
+import dev.raftd.api.FollowStatus.SwitchStatus;
 import dev.raftd.api.KeyValue;
 import dev.raftd.api.StatusResponse;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.KvStore;
+import dev.raftd.server.kv.Lease;
 import dev.raftd.server.kv.SnapshotDecoder;
+import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.storage.StoppedMember;
 import java.io.IOException;
@@ -206,6 +211,70 @@ final class ReleaseArchivesIT extends ArchivedMembers {
         start(1, data.resolve("m1"), 23_810, 23_811);
         assertThat(keys(read(members.getLast()))).extracting(kv -> kv.key().asUtf8()).containsExactly("imported", "last", "leased",
                 "promoted");
+    }
+
+    @Test
+    void aSwitchIsKeptByItsDirectoriesAndItsArchive() throws Exception {
+        Path data = unpack("level-7");
+        run("raftd", "backup", "verify", data.resolve("archive").toString());
+        assertThat(run("raftd", "log", "dump", "--data-dir", data.resolve("m1").toString())).contains("follow forward --off",
+                "follow switch --skip-client-check", "switch undone", "switch done", "has moved to revision 6", "follow finish");
+
+        Member forwarding = startCopy(data.resolve("forwarding"), FollowStatus.FORWARDING, 1_486_066_659);
+        assertThat(forwarding.status().follow().lastSwitch()).extracting(SwitchStatus::step, SwitchStatus::fence)
+                .containsExactly(SwitchStatus.UNDONE, "2751570639704817665");
+        forwarding.kill();
+
+        Member switched = startCopy(data.resolve("switched"), FollowStatus.SWITCHED, 4_038_459_654L);
+        SwitchStatus done = switched.status().follow().lastSwitch();
+        assertThat(done).extracting(SwitchStatus::step, SwitchStatus::fence, SwitchStatus::revision, SwitchStatus::strayRevision,
+                SwitchStatus::strayKeys).containsExactly(SwitchStatus.DONE, "2751570639704817666", 5L, 6L, "\"stray\"");
+        assertThat(switched.put("new", "accepted", "new").statusCode()).isEqualTo(200);
+        switched.kill();
+
+        start(1, data.resolve("m1"), 23_910, 23_911);
+        Member finished = members.getLast();
+        assertThat(keys(read(finished))).extracting(kv -> kv.key().asUtf8()).containsExactly("finished", "forwarded", "imported", "last",
+                "leased", "switched");
+        assertThat(finished.status().follow()).extracting(FollowStatus::state, FollowStatus::lastSwitch)
+                .containsExactly(FollowStatus.PROMOTED, done);
+    }
+
+    private Member startCopy(Path data, String state, long hash) throws IOException, InterruptedException {
+        start(1, data, 23_910, 23_911);
+        Member copy = members.getLast();
+        copy.awaitStartOrExit();
+        RealCluster.await("a leader", () -> copy.status().follow().leading(), copy::output);
+        assertThat(copy.status().follow().state()).isEqualTo(state);
+        assertThat(hash(copy)).isEqualTo(hash);
+        return copy;
+    }
+
+    @Test
+    void aSwitchedCopyKnowsWhichLeaseItHasInherited() throws Exception {
+        try (StoppedMember member = StoppedMember.open(RealDisk.openReadOnly(unpack("level-7").resolve("switched")))) {
+            SnapshotDecoder decoder = new SnapshotDecoder();
+            member.snapshotContent(decoder::add);
+            KvStore store = decoder.finish();
+            FollowState follow = store.publish().follow();
+            try (StoreView view = store.view()) {
+                assertThat(view.leases()).hasSize(2).filteredOn(follow::inherits).extracting(Lease::id)
+                        .containsExactly(0xf4_52ef_b1d5_3461L);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"backup.snap, 4038459654", "backup-etcd.db, 4038459654", "switched, 4038459654", "forwarding, 1486066659"})
+    void aClusterFromTheDataOfASwitchIsNoCopy(String source, long hash) throws Exception {
+        Path data = unpack("level-7").resolve(source);
+        Member member = Files.isDirectory(data)
+                ? createCluster("recover", "apply", "--as-new-cluster", "--from", data.toString(), "--i-accept-two-clusters",
+                        "--bump-revision", "0")
+                : createCluster("restore", data.toString(), "--bump-revision", "0");
+        assertThat(hash(member)).isEqualTo(hash);
+        assertThat(member.status().follow()).isNull();
+        assertThat(member.put("new", "accepted", "new").statusCode()).isEqualTo(200);
     }
 
     private static long hash(Member member) throws IOException, InterruptedException {
