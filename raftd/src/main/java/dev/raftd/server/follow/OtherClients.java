@@ -40,7 +40,8 @@ final class OtherClients {
         long keepAlives = samples.values().stream().mapToLong(uses -> median(uses, SourceUse::keepAlives)).sum();
         if (watches > 0 || keepAlives > 0) {
             List<String> urls = samples.entrySet().stream()
-                    .filter(member -> median(member.getValue(), use -> use.watches() + use.keepAlives()) > 0).map(Map.Entry::getKey).toList();
+                    .filter(member -> median(member.getValue(), use -> use.watches() + use.keepAlives()) > 0).map(Map.Entry::getKey)
+                    .toList();
             throw SwitchChecks.obstacle("other clients have streams open on the source (watches: " + Math.max(0, watches)
                     + ", keep-alives: " + keepAlives + "), at " + String.join(" or ", urls) + MOVE);
         }

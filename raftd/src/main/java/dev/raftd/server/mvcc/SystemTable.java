@@ -40,7 +40,7 @@ public enum SystemTable {
     LIMITS,
     /// One row: the timelines of archives from which the store descends. Empty if it never had a continuous backup.
     ANCESTRY,
-    /// One row: the cluster that the store copies or has copied. Empty for any other store.
+    /// The cluster that the store copies or has copied, and a second row for the last switch. Empty for any other store.
     FOLLOW,
     /// The first parts of a large revision of that cluster.
     STAGED_EVENTS,
