@@ -34,10 +34,10 @@ import java.util.concurrent.Callable;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine;
 
 @Command(name = "bundle", description = {
         "Saves diagnostic data from all members to a zip file, for example for a bug report.",
@@ -180,10 +180,12 @@ final class BundleCommand implements Callable<Integer>, Configured {
         }
     }
 
-    /// Clears the key range of the watch that is furthest behind. Members of earlier releases cannot leave it out themselves.
+    /// Clears the range of the slowest watch, and the keys that a fenced source has changed. Members of earlier releases cannot leave them out.
     private static JsonNode withoutKeys(ClusterEvidence survey) {
         JsonNode evidence = ApiJson.lenient().valueToTree(survey);
-        evidence.findParents("oldestKeys").forEach(watches -> ((ObjectNode) watches).put("oldestKeys", ""));
+        for (String field : List.of("oldestKeys", "strayKeys")) {
+            evidence.findParents(field).forEach(parent -> ((ObjectNode) parent).put(field, ""));
+        }
         return evidence;
     }
 

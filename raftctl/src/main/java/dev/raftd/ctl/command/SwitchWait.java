@@ -39,7 +39,8 @@ record SwitchWait(Invocation invocation, long request, boolean isDryRun, Duratio
             } while (poller.pause());
         }
         throw new CommandException(ExitCode.INTERRUPTED, "interrupted",
-                isDryRun ? "the dry run continues in the cluster, and changes nothing" : "the switch continues in the cluster", SEE_STATUS);
+                isDryRun ? "the dry run continues in the cluster, and changes nothing" : "the switch continues in the cluster",
+                isDryRun ? SEE_STATUS : SEE_STATUS + "; 'raftctl follow forward --off' cancels it while it still checks");
     }
 
     /// Null if the members that answer have not applied the request.

@@ -44,7 +44,9 @@ class BundleCommandTest {
     void serve() {
         String evidence = FakeMember.json(Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, member.url(), true)));
         member.text("GET /v1/why?index=0", 200, "application/json",
-                evidence.replace("\"oldestKeys\":\"\"", "\"oldestKeys\":\"secret/*\""));
+                evidence.replace("\"oldestKeys\":\"\"", "\"oldestKeys\":\"secret/*\"").replace("\"follow\":null", """
+                        "follow":{"state":"promoted","source":{"urls":[],"clusterId":"1"},"warnings":[],
+                        "lastSwitch":{"step":"done","detail":"","fence":"1","strayKeys":"secret"}}"""));
         member.on("GET /v1/journey/cluster?last=true", new Journey(12, 3, "EntryNormal", "put \"secret\" \"hidden\"", 1, 0, 5_000,
                 List.of(new JourneyMember(1, "leader", null, List.of(new JourneyStage("appended", 0, 5_000)))), List.of(), null, List.of(),
                 List.of()));

@@ -44,6 +44,18 @@ public final class FollowGate {
                         AuthGate.applied(audited, done -> new FollowStatus.VerifyRequested(done.index())))));
     }
 
+    /// Runs the task unless the leader is known to run a release that would not understand a request about a switch.
+    public void ifSupported(Caller caller, Reply<?> reply, Runnable task) {
+        guard.run(caller, Action.Administration.SWITCH_COPY, reply, requests -> {
+            Failure refusal = requests.isCopy() ? requests.switchUnsupportedReason() : null;
+            if (refusal == null) {
+                task.run();
+            } else {
+                reply.failed(refusal);
+            }
+        });
+    }
+
     /// Call it on the leader, like the following methods. Answers with the copy's revision.
     public void forward(Caller caller, boolean isOn, Reply<RevisionResponse> reply) {
         FollowCommand command = new FollowCommand.SetForwarding(isOn);

@@ -98,7 +98,8 @@ final class FollowTable {
         boolean isSteady = now.phase() == Phase.STANDBY || now.phase() == Phase.FORWARDING;
         return switch (command) {
             case FollowCommand.Update update when update.term() != term ->
-                update.term() == FollowCommand.Update.FORWARDED && now.phase() == Phase.FORWARDING;
+                update.term() == FollowCommand.Update.FORWARDED && now.phase() == Phase.FORWARDING
+                        && (update instanceof FollowCommand.CopyLeases || update instanceof FollowCommand.CopyCompaction);
             case FollowCommand.StopCopying stop -> now.isFollowing() && stop.revision() == store.revision();
             case FollowCommand.AdvanceSwitch next -> attempt != null && attempt.allows(next, now.phase(), store.revision());
             case FollowCommand.NoteStrayWrites _,FollowCommand.FinishSwitch _ -> now.phase() == Phase.SWITCHED;

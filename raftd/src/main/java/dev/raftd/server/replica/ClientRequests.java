@@ -372,7 +372,12 @@ final class ClientRequests implements Requests {
 
     @Override
     public @Nullable Failure limitsUnsupportedReason() {
-        return processor.levels().unsupportedByLeader(processor.view().store(), leader());
+        return processor.levels().unsupportedByLeader(FormatLevel.LIMITS, processor.view().store(), leader());
+    }
+
+    @Override
+    public @Nullable Failure switchUnsupportedReason() {
+        return processor.levels().unsupportedByLeader(FormatLevel.SWITCH, processor.view().store(), leader());
     }
 
     @Override

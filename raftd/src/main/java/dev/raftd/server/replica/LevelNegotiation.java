@@ -77,11 +77,11 @@ final class LevelNegotiation {
         return refusal(needed, String.join(", and ", reasons));
     }
 
-    /// Null unless the leader's handshake shows that it does not support limits.
+    /// Null unless the leader's handshake shows that it does not support a level.
     @Nullable
-    Failure unsupportedByLeader(StoreState store, long leader) {
-        int level = peers.getOrDefault(leader, FormatLevel.LIMITS);
-        return Math.max(level, store.level()) >= FormatLevel.LIMITS ? null : refusal(FormatLevel.LIMITS, reason(leader, level));
+    Failure unsupportedByLeader(int needed, StoreState store, long leader) {
+        int level = peers.getOrDefault(leader, needed);
+        return Math.max(level, store.level()) >= needed ? null : refusal(needed, reason(leader, level));
     }
 
     private static String reason(long member, int level) {

@@ -228,9 +228,9 @@ final class ReadyProcessor implements ReadyHandler {
         if (closed != null || level <= Math.max(view.store().level(), FormatLevel.BASE)) {
             write(data, reply, receivedNanos);
         } else if (level <= FormatLevel.AUTOMATIC_MAX) {
-            upgrades.add(() -> write(data, reply, receivedNanos), reply, deadline());
+            upgrades.add(level, () -> write(data, reply, receivedNanos), reply, deadline());
         } else {
-            requestedUpgrades.add(() -> write(data, reply, receivedNanos), reply, tick + config.timing().electionTicks());
+            requestedUpgrades.add(level, () -> write(data, reply, receivedNanos), reply, tick + config.timing().electionTicks());
         }
     }
 
@@ -358,8 +358,8 @@ final class ReadyProcessor implements ReadyHandler {
         long now = tick + 1;
         tick = now;
         proposals.ticked(now, view.leader());
-        upgrades.ticked(now, () -> PendingUpgrades.authObstacle(view.store().level()));
-        requestedUpgrades.ticked(now, () -> levelObstacle(FormatLevel.LIMITS));
+        upgrades.ticked(now, _ -> PendingUpgrades.authObstacle(view.store().level()));
+        requestedUpgrades.ticked(now, this::levelObstacle);
         reads.ticked(now, view.leader());
         if (diskFull) {
             reads.cannotCatchUp(Failure.notApplied(ErrorCode.NO_SPACE,

@@ -66,6 +66,11 @@ public interface Requests {
     @Nullable
     Failure limitsUnsupportedReason();
 
+    /// Null unless the leader is known to run without support for a switch.
+    default @Nullable Failure switchUnsupportedReason() {
+        return null;
+    }
+
     /// Whether this member follows a leader, but has not applied the log up to its own first start. Its store may then be from before
     /// authentication was enabled.
     boolean isJoining();

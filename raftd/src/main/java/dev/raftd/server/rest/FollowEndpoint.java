@@ -13,6 +13,7 @@ import dev.raftd.server.http.LeaderProxy;
 import dev.raftd.server.http.Query;
 import dev.raftd.server.kv.FollowCommand.Promote;
 import dev.raftd.server.kv.FollowCommand.RequestSwitch;
+import dev.raftd.server.reply.Reply;
 
 /// Verifies, switches and promotes a copy.
 final class FollowEndpoint {
@@ -32,8 +33,9 @@ final class FollowEndpoint {
 
     void forward(ClientRequest request, Exchange exchange) throws BadRequestException {
         boolean isOn = !request.query(Paths.OFF).flag(Paths.OFF);
-        LeaderProxy.atLeaderWithRetry(gate, request, exchange,
-                () -> gate.follow().forward(exchange.caller(), isOn, exchange.reply(revision)));
+        Reply<RevisionResponse> reply = exchange.reply(revision);
+        gate.follow().ifSupported(exchange.caller(), reply,
+                () -> LeaderProxy.atLeaderWithRetry(gate, request, exchange, () -> gate.follow().forward(exchange.caller(), isOn, reply)));
     }
 
     void requestSwitch(ClientRequest request, Exchange exchange) throws BadRequestException {
@@ -41,8 +43,9 @@ final class FollowEndpoint {
         boolean isDryRun = query.flag(Paths.DRY_RUN);
         boolean skipsClients = query.flag(Paths.SKIP_CLIENT_CHECK);
         long pauseMillis = query.number(Paths.PAUSE_MILLIS, RequestSwitch.PAUSE_MILLIS_DEFAULT, 1, RequestSwitch.PAUSE_MILLIS_MAX);
-        LeaderProxy.atLeader(gate, request, exchange,
-                () -> gate.follow().requestSwitch(exchange.caller(), isDryRun, skipsClients, pauseMillis, exchange.reply(switching)));
+        Reply<FollowStatus.SwitchRequested> reply = exchange.reply(switching);
+        gate.follow().ifSupported(exchange.caller(), reply, () -> LeaderProxy.atLeader(gate, request, exchange,
+                () -> gate.follow().requestSwitch(exchange.caller(), isDryRun, skipsClients, pauseMillis, reply)));
     }
 
     void finish(ClientRequest request, Exchange exchange) throws BadRequestException {

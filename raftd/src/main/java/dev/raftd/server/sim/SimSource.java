@@ -193,7 +193,9 @@ final class SimSource implements SourceMember.Dialer {
             }
             world.coverage.hit("answer lost");
             var _ = refresh();
-            world.events.after(random.scaled(1, 2 * TIMEOUT_NANOS), effect::get);
+            world.events.after(random.scaled(1, 2 * TIMEOUT_NANOS), () -> {
+                var _ = effect.get();
+            });
             sleep.accept(random.scaled(1, TIMEOUT_NANOS));
             return null;
         }

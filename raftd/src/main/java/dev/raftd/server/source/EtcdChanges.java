@@ -11,7 +11,7 @@ import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.StoreRefusal;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.reply.Failure;
-import dev.raftd.server.source.SourceChannel.Change;
+import dev.raftd.server.source.SourceChannel.Outgoing;
 import dev.raftd.server.source.SourceChannel.StatusException;
 import java.io.IOException;
 import java.time.Duration;
@@ -63,7 +63,7 @@ record EtcdChanges(SourceSession session, SourceErrors errors, long clusterId) i
 
     private <T> SourceAnswer send(String method, MessageLite message, Parser<T> parser, Function<T, SourceAnswer> answer)
             throws SourceException {
-        Change change = new Change(message);
+        Outgoing change = Outgoing.change(message);
         try {
             return answer.apply(session.call(method, change, parser, CHANGE_TIMEOUT));
         } catch (StatusException e) {
@@ -108,7 +108,7 @@ record EtcdChanges(SourceSession session, SourceErrors errors, long clusterId) i
 
     private <T> T call(String method, MessageLite message, Parser<T> parser) throws SourceException {
         try {
-            return session.call(method, new Change(message), parser, SourceSession.CALL_TIMEOUT);
+            return session.call(method, Outgoing.change(message), parser, SourceSession.CALL_TIMEOUT);
         } catch (IOException e) {
             throw errors.explain(e);
         }

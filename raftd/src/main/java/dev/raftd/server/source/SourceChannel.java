@@ -60,13 +60,24 @@ final class SourceChannel implements AutoCloseable {
         }
     }
 
-    /// A request that is sent at most once, and only on the connection whose server has proved its cluster id.
-    static final class Change extends RequestBody {
+    /// The request of a call. A change is sent at most once, and only on the connection whose server has proved its cluster id.
+    static final class Outgoing extends RequestBody {
         private final byte[] frame;
+        private final boolean isChange;
         private volatile boolean isSent;
 
-        Change(MessageLite message) {
-            frame = frame(message);
+        private Outgoing(MessageLite message, boolean isChange) {
+            byte[] bytes = message.toByteArray();
+            frame = ByteBuffer.allocate(PREFIX_BYTES + bytes.length).put((byte) 0).putInt(bytes.length).put(bytes).array();
+            this.isChange = isChange;
+        }
+
+        static Outgoing read(MessageLite message) {
+            return new Outgoing(message, false);
+        }
+
+        static Outgoing change(MessageLite message) {
+            return new Outgoing(message, true);
         }
 
         /// Whether the last call with this request may have reached the server.
@@ -80,8 +91,13 @@ final class SourceChannel implements AutoCloseable {
         }
 
         @Override
+        public long contentLength() {
+            return frame.length;
+        }
+
+        @Override
         public boolean isOneShot() {
-            return true;
+            return isChange;
         }
 
         @Override
@@ -192,20 +208,11 @@ final class SourceChannel implements AutoCloseable {
 
     private Response onConnection(Interceptor.Chain chain) throws IOException {
         firstConnection.compareAndSet(null, chain.connection());
-        if (chain.request().body() instanceof Change && !Objects.equals(chain.connection(), firstConnection.get())) {
+        if (chain.request().body() instanceof Outgoing body && body.isChange
+                && !Objects.equals(chain.connection(), firstConnection.get())) {
             throw new IOException("the connection has ended");
         }
         return chain.proceed(chain.request());
-    }
-
-    private static byte[] frame(MessageLite message) {
-        byte[] bytes = message.toByteArray();
-        return ByteBuffer.allocate(PREFIX_BYTES + bytes.length).put((byte) 0).putInt(bytes.length).put(bytes).array();
-    }
-
-    /// A request that may be sent again.
-    static RequestBody repeatable(MessageLite message) {
-        return RequestBody.create(frame(message), GRPC);
     }
 
     /// Reads the lines of the member's metrics. Without TLS, etcd serves them only in HTTP/1.1.
@@ -221,12 +228,10 @@ final class SourceChannel implements AutoCloseable {
 
     /// @param token   empty for none
     /// @param silence how long the server may send nothing; zero for no limit
-    <T> Responses<T> open(String method, RequestBody body, Parser<T> parser, String token, Duration silence) {
+    <T> Responses<T> open(String method, Outgoing body, Parser<T> parser, String token, Duration silence) {
         Request.Builder request = new Request.Builder().url(url + "/etcdserverpb." + method).post(body).header("te", "trailers")
                 .header("user-agent", CLIENT_NAME).header("client-api-version", CLIENT_NAME).header("accept-encoding", "identity");
-        if (body instanceof Change change) {
-            change.isSent = false;
-        }
+        body.isSent = false;
         // a member without a leader still reports its status, which shows that it runs
         if (!method.endsWith("/Status")) {
             request.header("hasleader", "true");

@@ -5,13 +5,13 @@ import com.google.protobuf.Parser;
 import dev.raftd.server.etcd.EtcdApi;
 import dev.raftd.server.follow.SourceException;
 import dev.raftd.server.source.SourceAccess.SourceLogin;
+import dev.raftd.server.source.SourceChannel.Outgoing;
 import dev.raftd.server.source.SourceChannel.Responses;
 import dev.raftd.server.source.SourceChannel.StatusException;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.time.Duration;
 import java.util.stream.Stream;
-import okhttp3.RequestBody;
 import org.jspecify.annotations.Nullable;
 
 /// Adds a token to the calls of a channel, and logs in when the source asks for it. Thread-safe.
@@ -33,17 +33,17 @@ final class SourceSession {
     }
 
     <T> Responses<T> open(String method, MessageLite request, Parser<T> parser, Duration silence) {
-        return channel.open(method, SourceChannel.repeatable(request), parser, token, silence);
+        return channel.open(method, Outgoing.read(request), parser, token, silence);
     }
 
     <T> T call(String method, MessageLite request, Parser<T> parser, Duration silence) throws IOException, SourceException {
-        return call(method, SourceChannel.repeatable(request), parser, silence);
+        return call(method, Outgoing.read(request), parser, silence);
     }
 
     /// Repeats the call only after a refusal of its token.
     ///
     /// @throws SourceException if the login fails
-    <T> T call(String method, RequestBody request, Parser<T> parser, Duration silence) throws IOException, SourceException {
+    <T> T call(String method, Outgoing request, Parser<T> parser, Duration silence) throws IOException, SourceException {
         String used = token;
         try {
             return callOnce(method, request, parser, used, silence);
@@ -62,7 +62,7 @@ final class SourceSession {
         }
     }
 
-    private <T> T callOnce(String method, RequestBody request, Parser<T> parser, String used, Duration silence) throws IOException {
+    private <T> T callOnce(String method, Outgoing request, Parser<T> parser, String used, Duration silence) throws IOException {
         try (Responses<T> responses = channel.open(method, request, parser, used, silence)) {
             T response = responses.require();
             if (responses.next() != null) {
@@ -85,7 +85,7 @@ final class SourceSession {
         }
         try {
             String issued = callOnce("Auth/Authenticate",
-                    SourceChannel.repeatable(EtcdApi.AuthenticateRequest.newBuilder().setName(login.user()).setPassword(password).build()),
+                    Outgoing.read(EtcdApi.AuthenticateRequest.newBuilder().setName(login.user()).setPassword(password).build()),
                     EtcdApi.AuthenticateResponse.parser(), "", CALL_TIMEOUT).getToken();
             if (!issued.matches("[!-~]*")) {
                 throw new ProtocolException("it issues a token that is not ASCII");

@@ -159,6 +159,7 @@ final class LevelNegotiationTest {
         TestCluster.ok(cluster.<TransferResponse>ask(reply -> cluster.replica(cluster.leader()).requests().transfer(3, reply)));
         cluster.tick(ELECTION_TICKS);
         assertThat(cluster.replica(1).requests().limitsUnsupportedReason().detail()).endsWith("member 3 supports only level 3");
+        assertThat(cluster.replica(1).requests().switchUnsupportedReason().detail()).contains("a switch needs format level 7");
 
         restart(3, ReplicaConfig.Features.DEFAULT);
         assertThat(cluster.store(1).level()).isEqualTo(FormatLevel.AUTOMATIC_MAX);
