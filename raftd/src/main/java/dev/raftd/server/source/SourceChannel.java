@@ -6,6 +6,8 @@ import dev.raftd.api.NoDelaySocketFactory;
 import dev.raftd.server.follow.SourceException;
 import dev.raftd.server.tls.PortTls;
 import java.io.IOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.net.ProtocolException;
 import java.net.Proxy;
 import java.nio.ByteBuffer;
@@ -25,6 +27,7 @@ import okhttp3.Protocol;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
+import okhttp3.internal.connection.RealConnection;
 import okio.BufferedSink;
 import okio.BufferedSource;
 import org.jspecify.annotations.Nullable;
@@ -172,6 +175,30 @@ final class SourceChannel implements AutoCloseable {
                 response.close();
             }
             onClose.run();
+        }
+    }
+
+    /// With TLS, etcd allows 2^32 - 1 concurrent streams. OkHttp reads that as -1, and would open a new connection for every call. It has
+    /// no setting for the limit. Thread-safe.
+    private static final class StreamLimit {
+        private static final VarHandle LIMIT = findLimit();
+
+        private StreamLimit() {}
+
+        private static VarHandle findLimit() {
+            try {
+                return MethodHandles.privateLookupIn(RealConnection.class, MethodHandles.lookup()).findVarHandle(RealConnection.class,
+                        "allocationLimit", int.class);
+            } catch (ReflectiveOperationException e) {
+                throw new LinkageError("this version of OkHttp has no RealConnection.allocationLimit", e);
+            }
+        }
+
+        /// Call it before each request, because OkHttp applies the server's settings on another thread, at any time.
+        static void repair(@Nullable Connection connection) {
+            if (connection instanceof RealConnection real && (int) LIMIT.getVolatile(real) < 0) {
+                LIMIT.setVolatile(real, Integer.MAX_VALUE);
+            }
         }
     }
 
