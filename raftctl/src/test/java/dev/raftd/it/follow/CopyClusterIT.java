@@ -11,42 +11,22 @@ import dev.raftd.it.grpc.Method;
 import dev.raftd.it.grpc.Step;
 import dev.raftd.it.grpc.StepGenerator;
 import dev.raftd.server.etcd.EtcdApi;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Copies with several members, and sources with several members.
 ///
 ///     mvn verify -Dit.test=CopyClusterIT -Dcopy.seed=7 -Dcopy.rounds=30
 @Tag("full")
 @Tag("soak-etcd")
-final class CopyClusterIT {
+final class CopyClusterIT extends CopySiteFixture {
     private static final long SEED = Long.getLong("copy.seed", 1);
     private static final int ROUNDS = Integer.getInteger("copy.rounds", 8);
     private static final int STEPS = 200;
-
-    private final CopySite site;
-
-    CopyClusterIT(@TempDir Path dir) {
-        site = new CopySite(dir);
-    }
-
-    @BeforeEach
-    void requireEtcd() {
-        CopySite.assumeEtcd();
-    }
-
-    @AfterEach
-    void stop() {
-        site.close();
-    }
 
     @Test
     @Tag("gate")
@@ -129,9 +109,8 @@ final class CopyClusterIT {
     }
 
     private static StoreProcess victim(SplittableRandom random, List<StoreProcess> members, boolean leads) {
-        StoreProcess leader = CopySite.leaderOf(members);
-        List<StoreProcess> followers = members.stream().filter(member -> !member.equals(leader)).toList();
-        return leads ? leader : followers.get(random.nextInt(followers.size()));
+        List<StoreProcess> followers = CopySite.followersOf(members);
+        return leads ? CopySite.leaderOf(members) : followers.get(random.nextInt(followers.size()));
     }
 
     /// Waits for a linearizable read, which needs a leader, and returns its revision.

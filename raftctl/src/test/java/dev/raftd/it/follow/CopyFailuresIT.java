@@ -9,7 +9,7 @@ import dev.raftd.api.FollowStatus;
 import dev.raftd.api.Paths;
 import dev.raftd.api.RevisionResponse;
 import dev.raftd.it.Dist;
-import dev.raftd.it.Member;
+import dev.raftd.it.grpc.EtcdClient.Answer;
 import dev.raftd.it.grpc.Method;
 import dev.raftd.it.grpc.TcpProxy;
 import dev.raftd.server.etcd.EtcdApi;
@@ -20,35 +20,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// A copy of one member whose source fails, is replaced, or outgrows it. Each case ends its source or its copy, so it has its own.
 @Tag("full")
 @Tag("soak-etcd")
-final class CopyFailuresIT {
+final class CopyFailuresIT extends CopySiteFixture {
     private static final String NO_READ = "this copy cannot confirm a linearizable read: ";
 
-    private final CopySite site;
     private StoreProcess etcd;
-
-    CopyFailuresIT(@TempDir Path dir) {
-        site = new CopySite(dir);
-    }
 
     @BeforeEach
     void startTheSource() throws Exception {
-        CopySite.assumeEtcd();
         etcd = site.etcd();
         etcd.put("a", "1");
-    }
-
-    @AfterEach
-    void stop() {
-        site.close();
     }
 
     /// The copy keeps its data, and serves nothing but serializable reads.
@@ -59,7 +46,9 @@ final class CopyFailuresIT {
         assertThat(copy.revision()).isEqualTo(kept.revision());
         assertThat(copy.send(Method.RANGE, keyOf("a")).text()).startsWith("UNAVAILABLE: ").contains(NO_READ + "it has stopped: " + reason);
         assertThat(copy.send(Method.PUT, putOf("a", "copy")).text()).contains("read-only copy");
-        assertThat(copy.member().post(Paths.FOLLOW_VERIFY, "").body()).contains("this copy has stopped: " + reason);
+        for (String path : List.of(Paths.FOLLOW_VERIFY, Paths.FOLLOW_FORWARD, Paths.FOLLOW_SWITCH)) {
+            assertThat(copy.member().post(path, "").body()).contains("this copy has stopped: " + reason);
+        }
     }
 
     @Test
@@ -77,6 +66,23 @@ final class CopyFailuresIT {
         etcd.start().put("a", "2");
         copy.restart();
         assertStops(copy, kept, reason);
+    }
+
+    @Test
+    void aForwardingCopySendsNoWriteToAnotherClusterAtTheUrl() throws Exception {
+        StoreProcess copy = site.copyOf(etcd).forward();
+        copy.put("a", "forwarded");
+        StoreProcess.KeysHash kept = etcd.hash();
+        Path backup = site.snapshotOf(etcd);
+        // the copy keeps its connection, and notices nothing until the other cluster runs
+        copy.signal("STOP");
+        etcd.restore(backup, "--initial-cluster-token=other");
+        etcd.start();
+        copy.signal("CONT");
+        assertThat(copy.send(Method.PUT, putOf("a", "too late"))).isInstanceOf(Answer.Error.class);
+        assertStops(copy, kept, "the source's URLs belong to another cluster");
+        assertThat(etcd.hash()).isEqualTo(kept);
+        assertThat(etcd.alarms()).isEmpty();
     }
 
     @Test
@@ -300,8 +306,6 @@ final class CopyFailuresIT {
     }
 
     private static long promote(StoreProcess copy, String query) throws IOException, InterruptedException {
-        HttpResponse<String> response = copy.member().post(Paths.FOLLOW_PROMOTE + query, "");
-        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        return Member.JSON.readValue(response.body(), RevisionResponse.class).revision();
+        return copy.post(Paths.FOLLOW_PROMOTE + query, RevisionResponse.class).revision();
     }
 }

@@ -3,37 +3,17 @@ package dev.raftd.it.follow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Sources that were restored from a backup. `--bump-revision` leaves an empty record in etcd, which its hash covers.
 @Tag("full")
 @Tag("soak-etcd")
-final class CopyOfRestoredIT {
+final class CopyOfRestoredIT extends CopySiteFixture {
     private static final String[] BUMP = {"--bump-revision=1000", "--mark-compacted"};
-
-    private final CopySite site;
-
-    CopyOfRestoredIT(@TempDir Path dir) {
-        site = new CopySite(dir);
-    }
-
-    @BeforeEach
-    void requireEtcd() {
-        CopySite.assumeEtcd();
-    }
-
-    @AfterEach
-    void stop() {
-        site.close();
-    }
 
     private static long write(StoreProcess source) throws InterruptedException {
         source.put("a", "1");

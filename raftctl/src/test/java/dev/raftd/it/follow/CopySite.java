@@ -23,8 +23,13 @@ final class CopySite implements AutoCloseable {
         RAFTD_ETCD
     }
 
+    /// Outlasts the stalls of a busy machine.
+    private static final String ETCD_ELECTION = "--election-timeout=2000";
+    private static final String COPY_ELECTION = "--election=2s";
+
     private final Path dir;
     private final List<StoreProcess> processes = new ArrayList<>();
+    private final List<SourceProxy> proxies = new ArrayList<>();
 
     CopySite(Path dir) {
         this.dir = dir;
@@ -63,6 +68,18 @@ final class CopySite implements AutoCloseable {
         return create(Launcher.RAFTD_START, 1).start(flags(List.of(follow(source)), flags));
     }
 
+    /// A copy of one member that reaches its source only through the proxy.
+    StoreProcess copyThrough(SourceProxy proxy) throws IOException {
+        return create(Launcher.RAFTD_START, 1).start(proxy.follow());
+    }
+
+    SourceProxy proxyOf(List<StoreProcess> sources) throws IOException {
+        SourceProxy proxy = new SourceProxy(sources);
+        proxies.add(proxy);
+        proxy.open();
+        return proxy;
+    }
+
     static String follow(StoreProcess... sources) {
         return "--follow=" + Stream.of(sources).map(StoreProcess::url).collect(Collectors.joining(","));
     }
@@ -78,16 +95,28 @@ final class CopySite implements AutoCloseable {
     }
 
     List<StoreProcess> threeEtcds() throws IOException {
+        return threeEtcdsWith(List.of(ETCD_ELECTION));
+    }
+
+    List<StoreProcess> threeEtcdsWith(List<String> flags) throws IOException {
         List<StoreProcess> etcds = three(Launcher.ETCD);
         String list = etcds.stream().map(etcd -> etcd.name() + "=" + etcd.peerUrl()).collect(Collectors.joining(","));
-        return startAll(etcds, "--initial-cluster=" + list, "--election-timeout=2000");
+        return startAll(etcds, flags(flags, "--initial-cluster=" + list));
+    }
+
+    List<StoreProcess> threeCopiesOf(List<StoreProcess> sources) throws IOException {
+        return threeCopiesWith(List.of(COPY_ELECTION, follow(sources.toArray(StoreProcess[]::new))));
+    }
+
+    List<StoreProcess> threeCopiesThrough(SourceProxy proxy) throws IOException {
+        return threeCopiesWith(List.of(COPY_ELECTION, proxy.follow()));
     }
 
     /// Returns once all three vote.
-    List<StoreProcess> threeCopiesOf(List<StoreProcess> sources) throws IOException {
+    List<StoreProcess> threeCopiesWith(List<String> flags) throws IOException {
         List<StoreProcess> copies = three(Launcher.RAFTD_START);
         String list = IntStream.range(0, 3).mapToObj(i -> (i + 1) + "=" + copies.get(i).peerUrl()).collect(Collectors.joining(","));
-        startAll(copies, "--self-repair", "--peers=" + list, "--election=2s", follow(sources.toArray(StoreProcess[]::new)));
+        startAll(copies, flags(flags, "--self-repair", "--peers=" + list));
         for (StoreProcess copy : copies) {
             copy.await("three voters", () -> copy.member().status().config().voters().size() == 3);
         }
@@ -120,6 +149,11 @@ final class CopySite implements AutoCloseable {
         return leader.get();
     }
 
+    static List<StoreProcess> followersOf(List<StoreProcess> members) {
+        StoreProcess leader = leaderOf(members);
+        return members.stream().filter(member -> !member.equals(leader)).toList();
+    }
+
     Path snapshotOf(StoreProcess process) throws IOException, InterruptedException {
         Path file = newPath("snapshot");
         process.etcdctl("snapshot", "save", file.toString());
@@ -144,5 +178,6 @@ final class CopySite implements AutoCloseable {
     @Override
     public void close() {
         processes.forEach(StoreProcess::kill);
+        proxies.forEach(SourceProxy::close);
     }
 }

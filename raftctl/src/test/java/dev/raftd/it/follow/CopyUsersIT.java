@@ -1,6 +1,8 @@
 package dev.raftd.it.follow;
 
+import static dev.raftd.it.follow.StoreProcess.bytes;
 import static dev.raftd.it.follow.StoreProcess.keyOf;
+import static dev.raftd.it.follow.StoreProcess.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Paths;
@@ -10,36 +12,19 @@ import dev.raftd.server.etcd.EtcdApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The users of the source on its copy, and the copy's own login at the source.
 @Tag("full")
 @Tag("soak-etcd")
-final class CopyUsersIT {
+final class CopyUsersIT extends CopySiteFixture {
     private static final String DENIED = "PERMISSION_DENIED: etcdserver: permission denied";
     private static final String AS_ROOT = "--user=root:secret ";
-
-    private final CopySite site;
-
-    CopyUsersIT(@TempDir Path dir) {
-        site = new CopySite(dir);
-    }
-
-    @BeforeEach
-    void requireEtcd() {
-        CopySite.assumeEtcd();
-    }
-
-    @AfterEach
-    void stop() {
-        site.close();
-    }
 
     private static void change(StoreProcess source, String... commands) throws IOException, InterruptedException {
         for (String words : commands) {
@@ -170,5 +155,76 @@ final class CopyUsersIT {
         copy.logIn("root", "changed");
         etcd.put("a", "1");
         copy.assertBecomesVerifiedCopyOf(etcd);
+    }
+
+    /// The users alice and bob may read and write only the keys that start with their names.
+    private StoreProcess etcdWithTwoTenants() throws IOException, InterruptedException {
+        StoreProcess etcd = site.etcd();
+        for (String name : List.of("alice", "bob")) {
+            change(etcd, "user add " + name + ":first", "role add " + name, "role grant-permission " + name + " --prefix readwrite " + name,
+                    "user grant-role " + name + " " + name);
+        }
+        enableAuth(etcd);
+        etcd.logIn("root", "secret");
+        return etcd;
+    }
+
+    /// Tries to reach bob's key, directly and through its lease, and returns the answers.
+    private static List<String> answersToAlice(StoreProcess server, long lease) throws InterruptedException {
+        server.logIn("alice", "first");
+        EtcdApi.RequestOp ownPut = EtcdApi.RequestOp.newBuilder().setRequestPut(putOf("alice/a", "in a transaction")).build();
+        EtcdApi.RequestOp otherRange = EtcdApi.RequestOp.newBuilder().setRequestRange(keyOf("bob/a")).build();
+        return Stream.of(server.send(Method.PUT, putOf("bob/a", "alice")),
+                server.send(Method.DELETE, EtcdApi.DeleteRangeRequest.newBuilder().setKey(bytes("a")).setRangeEnd(bytes("c")).build()),
+                server.send(Method.TXN, EtcdApi.TxnRequest.newBuilder().addSuccess(ownPut).addSuccess(otherRange).build()),
+                server.send(Method.PUT, putOf("alice/a", "leased").toBuilder().setLease(lease).build()),
+                server.send(Method.REVOKE, EtcdApi.LeaseRevokeRequest.newBuilder().setID(lease).build()),
+                server.send(Method.TIME_TO_LIVE, EtcdApi.LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build()))
+                .map(Answer::text).toList();
+    }
+
+    @Test
+    void aCopyEnforcesThePermissionsOfEachCallerWhileItForwardsAndAfterTheSwitch() throws Exception {
+        StoreProcess etcd = etcdWithTwoTenants();
+        StoreProcess copy = copyAsRoot(etcd);
+        copy.logIn("alice", "first");
+        for (String path : List.of(Paths.FOLLOW_FORWARD, Paths.FOLLOW_SWITCH, Paths.FOLLOW_FINISH)) {
+            assertThat(copy.member().post(path, "").statusCode()).as(path).isEqualTo(403);
+        }
+        copy.logIn("root", "secret");
+        copy.forward().logIn("bob", "first");
+        long lease = copy.grant(3_600);
+        long revision = copy.put("bob/a", "1", lease);
+        assertThat(answersToAlice(copy, lease)).isEqualTo(answersToAlice(etcd, lease)).containsOnly(DENIED);
+        assertThat(copy.put("alice/a", "1")).isEqualTo(revision + 1);
+        assertThat(etcd.get("alice/a")).isEqualTo("1");
+
+        copy.logIn("root", "secret");
+        EtcdApi.AuthRoleAddRequest role = EtcdApi.AuthRoleAddRequest.newBuilder().setName("new").build();
+        assertThat(copy.send(Method.ROLE_ADD, role).text()).contains("read-only copy");
+        assertThat(copy.switchOver().revision()).isEqualTo(revision + 1);
+        assertThat(copy.send(Method.ROLE_ADD, role)).isInstanceOf(Answer.Response.class);
+        assertThat(answersToAlice(copy, lease)).containsOnly(DENIED);
+        copy.logIn("bob", "first");
+        copy.revoke(lease);
+        assertThat(copy.get("bob/a")).isNull();
+    }
+
+    @Test
+    void aForwardedWriteIsAppliedOnceAfterTheSourceHasInvalidatedTheTokenOfTheCopy() throws Exception {
+        StoreProcess etcd = etcdWithTwoTenants();
+        StoreProcess copy = copyAsRoot(etcd);
+        copy.logIn("root", "secret");
+        copy.forward().logIn("alice", "first");
+        long revision = copy.put("alice/a", "1");
+        // setting a password invalidates the user's tokens, even if it stays the same
+        etcd.client().call(Method.USER_CHANGE_PASSWORD,
+                EtcdApi.AuthUserChangePasswordRequest.newBuilder().setName("root").setPassword("secret").build(),
+                EtcdApi.AuthUserChangePasswordResponse.class);
+        assertThat(etcd.send(Method.RANGE, keyOf("alice/a")).text()).endsWith("invalid auth token");
+
+        assertThat(copy.put("alice/a", "2")).isEqualTo(revision + 1);
+        etcd.logIn("root", "secret");
+        assertThat(etcd.revision()).isEqualTo(revision + 1);
     }
 }

@@ -8,7 +8,6 @@ import dev.raftd.it.grpc.EtcdClient.Answer;
 import dev.raftd.it.grpc.Method;
 import dev.raftd.server.etcd.EtcdApi;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -19,10 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Measures the import of a large etcd that is being written, the copy's rate, and its lag. Needs a quiet machine, and free disk space of
 /// four times the source's size.
@@ -31,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// The properties `copy.mebibytes` and `copy.heap` size the import, and `copy.seconds` is the length of the other two parts.
 @Timeout(7_200)
-final class SpeedOfCopy {
+final class SpeedOfCopy extends CopySiteFixture {
     private static final int MEBIBYTES = Integer.getInteger("copy.mebibytes", 2_048);
     private static final String HEAP = System.getProperty("copy.heap", "512m");
     private static final Duration LENGTH = Duration.ofSeconds(Integer.getInteger("copy.seconds", 30));
@@ -43,17 +40,6 @@ final class SpeedOfCopy {
     private static final int STORED_BYTES = 8_000;
     private static final int STORED_PER_MEBIBYTE = 128;
     private static final long POLL_MILLIS = 20;
-
-    private final CopySite site;
-
-    SpeedOfCopy(@TempDir Path dir) {
-        site = new CopySite(dir);
-    }
-
-    @AfterEach
-    void stop() {
-        site.close();
-    }
 
     /// Writes on other threads until it is closed.
     private static final class Writers implements AutoCloseable {

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.raftd.api.FollowStatus;
+import dev.raftd.api.FollowStatus.SwitchStatus;
 import dev.raftd.api.Paths;
+import dev.raftd.api.RevisionResponse;
 import dev.raftd.it.Dist;
 import dev.raftd.it.Member;
 import dev.raftd.it.RealCluster;
@@ -31,6 +33,12 @@ import org.jspecify.annotations.Nullable;
 final class StoreProcess {
     /// As a key and as the end of a range, it selects all keys.
     static final ByteString ALL = ByteString.copyFrom(new byte[1]);
+
+    /// Query parameter of a switch that must not run out of time on a busy machine.
+    static final String LONG_PAUSE = Paths.PAUSE_MILLIS + "=60000";
+    static final String SKIP_CLIENTS = Paths.SKIP_CLIENT_CHECK + "=true";
+    /// The answer of a fenced source to a change.
+    static final String FENCED = "DATA_LOSS: etcdserver: corrupt cluster";
 
     /// The result of `HashKV`.
     ///
@@ -143,6 +151,11 @@ final class StoreProcess {
         }
     }
 
+    /// @param name such as `STOP`
+    void signal(String name) throws IOException, InterruptedException {
+        CopySite.run(List.of("kill", "-" + name, Long.toString(member().pid())));
+    }
+
     /// Kills the process, and moves its data directory aside.
     void loseData() throws IOException {
         kill();
@@ -253,6 +266,29 @@ final class StoreProcess {
         client().call(Method.REVOKE, EtcdApi.LeaseRevokeRequest.newBuilder().setID(lease).build(), EtcdApi.LeaseRevokeResponse.class);
     }
 
+    /// Returns the new time to live; 0 if the lease does not exist.
+    long keepAlive(long lease) throws InterruptedException {
+        return client().call(Method.KEEP_ALIVE, EtcdApi.LeaseKeepAliveRequest.newBuilder().setID(lease).build(),
+                EtcdApi.LeaseKeepAliveResponse.class).getTTL();
+    }
+
+    EtcdApi.LeaseTimeToLiveResponse timeToLive(long lease) throws InterruptedException {
+        return client().call(Method.TIME_TO_LIVE, EtcdApi.LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build(),
+                EtcdApi.LeaseTimeToLiveResponse.class);
+    }
+
+    void setAlarm(EtcdApi.AlarmType type, long memberId, boolean isRaised) throws InterruptedException {
+        client().call(Method.ALARM, EtcdApi.AlarmRequest.newBuilder().setAlarm(type).setMemberID(memberId)
+                .setAction(isRaised ? EtcdApi.AlarmRequest.AlarmAction.ACTIVATE : EtcdApi.AlarmRequest.AlarmAction.DEACTIVATE).build(),
+                EtcdApi.AlarmResponse.class);
+    }
+
+    /// Each as its type and its member id, such as `CORRUPT 7`.
+    List<String> alarms() throws InterruptedException {
+        return client().call(Method.ALARM, EtcdApi.AlarmRequest.getDefaultInstance(), EtcdApi.AlarmResponse.class).getAlarmsList().stream()
+                .map(alarm -> alarm.getAlarm() + " " + Long.toUnsignedString(alarm.getMemberID())).toList();
+    }
+
     EtcdApi.RangeResponse range(EtcdApi.RangeRequest request) throws InterruptedException {
         return client().call(Method.RANGE, request, EtcdApi.RangeResponse.class);
     }
@@ -331,15 +367,57 @@ final class StoreProcess {
     private void awaitCopied(String what, RealCluster.Condition condition) {
         RealCluster.await(what + " at " + url(), () -> {
             FollowStatus status = follow();
-            assertThat(status.state()).as(status.toString()).isEqualTo(FollowStatus.STANDBY);
+            assertThat(status.followsSource()).as(status.toString()).isTrue();
             return condition.holds();
         }, () -> follow() + "\n" + member().output());
     }
 
-    FollowStatus.VerifyResult verify() throws IOException, InterruptedException {
-        HttpResponse<String> response = member().post(Paths.FOLLOW_VERIFY, "");
+    /// Sends a request without a body, which must succeed.
+    <T> T post(String path, Class<T> type) throws IOException, InterruptedException {
+        HttpResponse<String> response = member().post(path, "");
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        long request = Member.JSON.readValue(response.body(), FollowStatus.VerifyRequested.class).request();
+        return Member.JSON.readValue(response.body(), type);
+    }
+
+    StoreProcess forward() throws IOException, InterruptedException {
+        post(Paths.FOLLOW_FORWARD, RevisionResponse.class);
+        return this;
+    }
+
+    /// Returns the request for [#awaitSwitch].
+    long requestSwitch(String... parameters) throws IOException, InterruptedException {
+        return post(Paths.FOLLOW_SWITCH + "?" + String.join("&", parameters), FollowStatus.SwitchRequested.class).request();
+    }
+
+    /// Waits for the end of a switch, which must have this step.
+    SwitchStatus awaitSwitch(long request, String step) {
+        SwitchStatus end = awaitSwitch(request);
+        assertThat(end.step()).as(end.detail()).isEqualTo(step);
+        return end;
+    }
+
+    SwitchStatus awaitSwitch(long request) {
+        return Objects.requireNonNull(awaitFollow("the end of the switch",
+                status -> status.lastSwitch() != null && status.lastSwitch().request() == request && !status.lastSwitch().inProgress())
+                .lastSwitch());
+    }
+
+    /// Runs a switch that must succeed.
+    SwitchStatus switchOver(String... parameters) throws IOException, InterruptedException {
+        return awaitSwitch(requestSwitch(CopySite.flags(List.of(LONG_PAUSE), parameters)), SwitchStatus.DONE);
+    }
+
+    /// Runs a switch that a check must refuse, and returns the reason.
+    String refusalOfSwitch(String... parameters) throws IOException, InterruptedException {
+        return awaitSwitch(requestSwitch(parameters), SwitchStatus.REFUSED).detail();
+    }
+
+    FollowStatus awaitProblem(String text) {
+        return awaitFollow("the report '" + text + "'", status -> String.valueOf(status.problem()).contains(text));
+    }
+
+    FollowStatus.VerifyResult verify() throws IOException, InterruptedException {
+        long request = post(Paths.FOLLOW_VERIFY, FollowStatus.VerifyRequested.class).request();
         return Objects.requireNonNull(awaitFollow("the verification",
                 status -> status.verification() != null && status.verification().request() >= request).verification());
     }

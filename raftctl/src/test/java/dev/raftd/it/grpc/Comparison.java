@@ -17,7 +17,7 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /// Sends sequences of requests to raftd and etcd and compares the responses.
-final class Comparison {
+public final class Comparison {
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
     private static final EtcdApi.WatchRequest PROGRESS = EtcdApi.WatchRequest.newBuilder()
             .setProgressRequest(EtcdApi.WatchProgressRequest.getDefaultInstance()).build();
@@ -31,7 +31,7 @@ final class Comparison {
     private final EtcdClient etcd;
 
     /// @param steps the requests that were sent; the responses to the last one differ
-    record Difference(List<String> steps, String raftd, String etcd) {
+    public record Difference(List<String> steps, String raftd, String etcd) {
         /// Only the last request and its responses.
         String summary() {
             return "step " + steps.size() + ": " + steps.getLast() + "\nraftd: " + raftd + "\netcd:  " + etcd;
@@ -45,7 +45,7 @@ final class Comparison {
         }
     }
 
-    Comparison(EtcdClient raftd, EtcdClient etcd) {
+    public Comparison(EtcdClient raftd, EtcdClient etcd) {
         this.raftd = raftd;
         this.etcd = etcd;
     }
@@ -54,8 +54,7 @@ final class Comparison {
     ///
     /// @param patienceMillis how long to wait for events that only one server has sent
     /// @return null if all responses are equal
-    @Nullable
-    Difference play(List<Step> steps, long patienceMillis) throws InterruptedException {
+    public @Nullable Difference play(List<Step> steps, long patienceMillis) throws InterruptedException {
         try (Run run = new Run(reset(), patienceMillis)) {
             return run.play(steps);
         }
