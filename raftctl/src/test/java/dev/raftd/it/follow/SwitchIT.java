@@ -5,8 +5,8 @@ import static dev.raftd.it.follow.StoreProcess.SKIP_CLIENTS;
 import static dev.raftd.it.follow.StoreProcess.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.api.FollowStatus;
 import dev.raftd.api.FollowStatus.SwitchStatus;
+import dev.raftd.api.FollowStatus;
 import dev.raftd.api.Paths;
 import dev.raftd.api.RevisionResponse;
 import dev.raftd.it.Dist;
@@ -63,6 +63,37 @@ final class SwitchIT extends CopySiteFixture {
             assertThat(copy.follow().state()).isEqualTo(FollowStatus.PROMOTED);
             assertThat(copy.put("d", "1")).isEqualTo(revision + 4);
         }
+    }
+
+    /// With TLS, etcd announces a limit on streams that OkHttp misreads.
+    @Test
+    @Tag("gate")
+    void aSourceWithTlsGetsForwardedWritesAndIsCheckedForClients() throws Exception {
+        SourceCertificates certificates = new SourceCertificates(site.newPath("tls"));
+        String tlsUrl = "https://127.0.0.1:" + Dist.freePorts(1).getFirst();
+        StoreProcess etcd = certificates.startEtcd(site, tlsUrl);
+        StoreProcess copy = site.create(CopySite.Launcher.RAFTD_START, 1)
+                .start(CopySite.flags(certificates.client("copy"), certificates.trust(), "--follow=" + tlsUrl)).forward();
+        for (int i = 0; i < 20; i++) {
+            assertStillForwards(copy, etcd);
+        }
+        assertThat(copy.switchOver().detail()).endsWith("no other client uses it");
+    }
+
+    @Test
+    void inheritedLeasesExpireIfTheSourceStopsRightAfterTheSwitch() throws Exception {
+        StoreProcess etcd = site.etcd();
+        StoreProcess copy = site.copyOf(etcd).forward();
+        long lease = copy.grant(10);
+        try (var _ = RepeatedCall.keepAlive(copy, lease)) {
+            copy.put("a", "1", lease);
+            copy.switchOver();
+            etcd.kill();
+        }
+        copy.restart();
+        assertThat(copy.get("a")).isEqualTo("1");
+        copy.await("the expiry", () -> copy.get("a") == null);
+        assertThat(copy.follow().state()).isEqualTo(FollowStatus.SWITCHED);
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.lease.LeaseHolds;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when a lease from before the switch may expire. A fenced source still renews leases, so a client that was forgotten there would
@@ -91,6 +92,12 @@ final class InheritedLeases {
         }
     }
 
+    /// The check for other clients covers the URLs that the copy had at the switch.
+    private boolean wereAllVotersChecked() {
+        FollowState follow = context.follow();
+        return !Objects.requireNonNull(follow.attempt()).options().skipsClients() && context.urls().containsAll(follow.contact().urls());
+    }
+
     private boolean reachesAllVoters() {
         try (SourceMembers source = new SourceMembers(context)) {
             source.requireAllVoters();
@@ -102,7 +109,7 @@ final class InheritedLeases {
 
     /// A lease may have been renewed just before the source stopped, so it waits for its whole time to live.
     private void releaseWithoutSource(LeaseHolds holds, List<Long> waiting, SourceException failure) throws SourceException {
-        if (!link.isGone() || !knowsAllVoters) {
+        if (!link.isGone() || !(knowsAllVoters || wereAllVotersChecked())) {
             goneMillis = null;
             if (waiting.isEmpty()) {
                 return;

@@ -72,8 +72,8 @@ final class SourceFence {
         if (failure.fault() == SourceException.SourceFault.CLOSED) {
             trouble.forget();
         } else {
-            trouble.failed(SwitchChecks.obstacle("the source does not answer, so its fence cannot be checked; make sure that all its "
-                    + "members are stopped, and run 'raftctl follow finish'"));
+            trouble.failed(SwitchChecks.obstacle("the source does not answer, so its fence cannot be checked, and its leases cannot "
+                    + "expire; make sure that all its members are stopped, and run 'raftctl follow finish'"));
         }
     }
 
