@@ -40,7 +40,7 @@ record SwitchWait(Invocation invocation, long request, boolean isDryRun, Duratio
         }
         throw new CommandException(ExitCode.INTERRUPTED, "interrupted",
                 isDryRun ? "the dry run continues in the cluster, and changes nothing" : "the switch continues in the cluster",
-                isDryRun ? SEE_STATUS : SEE_STATUS + "; 'raftctl follow forward --off' cancels it while it still checks");
+                isDryRun ? SEE_STATUS : SEE_STATUS + "; 'raftctl follow forward' cancels it while it still checks");
     }
 
     /// Null if the members that answer have not applied the request.

@@ -154,7 +154,7 @@ public final class CopyDriver {
                 : "the source's fence was lifted, and this cluster lacks its writes after revision " + takeover.revision() + ", up to "
                         + takeover.strayRevision() + "; list them on the source with \"etcdctl watch --prefix '' --rev "
                         + (takeover.revision() + 1)
-                        + "\", repeat here those that you need, stop the source, and run 'raftctl follow finish'";
+                        + "\", repeat here those that you need, but not the expiries of leases, stop the source, and run 'raftctl follow finish'";
     }
 
     private List<String> warnings(StoreState store, FollowState follow) {

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// Sends the changes of a copy's clients to the source, on any member. Each method blocks, and returns nothing if the copy no longer
 /// forwards and the call has had no effect. The caller must have confirmed the phase by a ReadIndex. Thread-safe.
 public final class CopyForwarder {
-    /// As long as etcd lets a request wait.
-    private static final long WAIT_MILLIS = 7_000;
+    /// Above an election of the source, and below the time for which raftctl waits.
+    private static final long WAIT_MILLIS = 5_000;
     private static final long RETRY_MILLIS_MAX = 200;
 
     /// One try. It throws only if it has had no effect.

@@ -68,8 +68,7 @@ record SwitchChecks(CopyContext context, SwitchAttempt attempt, Verifier verifie
     private void checkAlarms(SourceMember.Facts facts) throws SourceException {
         List<String> alarms = SwitchWarnings.alarms(facts, attempt);
         if (!alarms.isEmpty()) {
-            throw obstacle("the source has the alarm " + String.join(" and ", alarms)
-                    + "; resolve it there, unless it is the fence of another copy that has replaced the source");
+            throw obstacle("the source has the alarm " + String.join(" and ", alarms) + "; " + SwitchWarnings.ALARM_NEXT);
         }
     }
 

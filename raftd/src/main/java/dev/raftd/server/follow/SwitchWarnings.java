@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What would break if the source's clients used the copy. Each warning ends with the next step.
 final class SwitchWarnings {
+    static final String ALARM_NEXT = "resolve it there, unless it is the fence (CORRUPT) of another copy that has replaced the source";
     /// As in the diagnosis of a store that fills up.
     private static final double FILL_MAX = 0.9;
 
@@ -56,7 +57,7 @@ final class SwitchWarnings {
             warnings.add("the source uses TLS, but this member serves its clients without; add --cert-file and --key-file, and use https");
         }
         alarms(facts, copy.follow().attempt())
-                .forEach(alarm -> warnings.add("the source has the alarm " + alarm + ", which is not copied; resolve it there"));
+                .forEach(alarm -> warnings.add("the source has the alarm " + alarm + ", which is not copied; " + ALARM_NEXT));
         if (facts.version().startsWith("3.4.")) {
             warnings.add("etcd 3.4 does not report changes of users and roles; run 'raftctl follow verify' to copy them, "
                     + "and change none during the switch");

@@ -67,7 +67,7 @@ public sealed interface FollowCommand extends Command {
         }
     }
 
-    /// Moves between [FollowState.Phase#STANDBY] and [FollowState.Phase#FORWARDING]. Turning it off ends the checks of a switch.
+    /// Moves between [FollowState.Phase#STANDBY] and [FollowState.Phase#FORWARDING]. It also ends the checks of a switch.
     record SetForwarding(boolean isOn) implements FollowCommand {}
 
     /// Asks the current leader to begin a [SwitchAttempt]. Refused while another one is open.

@@ -115,13 +115,13 @@ final class FollowTable {
         set(now.in(next.phaseAfter(now.phase()), now.stopReason()).with(next));
     }
 
-    /// An operator who turns back must not be surprised by a switch whose checks still run.
+    /// Also cancels a switch whose checks still run, which would surprise an operator who turns back.
     private void forward(FollowState now, boolean isOn, long index) {
         FollowState next = now.in(isOn ? Phase.FORWARDING : Phase.STANDBY, "");
         SwitchAttempt attempt = now.attempt();
-        if (!isOn && attempt != null && attempt.step() == SwitchStep.CHECKING) {
+        if (attempt != null && attempt.step() == SwitchStep.CHECKING) {
             set(next, attempt.advance(new FollowCommand.AdvanceSwitch(attempt.term(), attempt.request(), SwitchStep.REFUSED,
-                    "'raftctl follow forward --off' has cancelled it; repeat the switch when you want it", 0, 0), next.phase(), index));
+                    "'raftctl follow forward' has cancelled it; repeat the switch when you want it", 0, 0), next.phase(), index));
         } else {
             set(next);
         }

@@ -23,6 +23,8 @@ import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The cases of forwarding and of a switch that the simulation's source does not have.
 final class SwitchStepsTest extends ScriptedCopy {
@@ -113,13 +115,14 @@ final class SwitchStepsTest extends ScriptedCopy {
         alarms.add(store.publish().follow().attempt().fence());
     }
 
-    @Test
-    void turningForwardingOffCancelsTheChecks() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aChoiceOfForwardingCancelsTheChecks(boolean isOn) {
         hasSpaceAlarm = false;
         advanceTo();
-        onConnect = () -> apply(new FollowCommand.SetForwarding(false));
+        onConnect = () -> apply(new FollowCommand.SetForwarding(isOn));
         FollowStatus status = run("polls");
-        assertThat(status.state()).isEqualTo(FollowStatus.STANDBY);
+        assertThat(status.state()).isEqualTo(isOn ? FollowStatus.FORWARDING : FollowStatus.STANDBY);
         assertThat(status.lastSwitch().step()).isEqualTo(FollowStatus.SwitchStatus.REFUSED);
         assertThat(calls).doesNotContain("raise");
     }
