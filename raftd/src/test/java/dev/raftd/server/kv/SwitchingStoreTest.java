@@ -146,10 +146,10 @@ final class SwitchingStoreTest {
     @ParameterizedTest
     @CsvSource({"true, FORWARDING", "false, STANDBY"})
     void anUndoneSwitchReturnsToThePhaseBeforeItsPause(boolean forwards, Phase expected) {
-        driver.applied(REQUEST);
         if (forwards) {
             enter(Phase.FORWARDING);
         }
+        driver.applied(REQUEST);
         advance(SwitchStep.PAUSING);
         driver.applied(step(SwitchStep.UNDOING, "too slow"));
         assertThat(follow().phase()).isEqualTo(expected);

@@ -61,7 +61,7 @@ class RepairMutantTest {
             Map.entry("readsWithoutWaiting", new Expected("FRESH_READ", 1)),
             Map.entry("trustsAnOldContact", new Expected("TRUE_LAG", 1)),
             Map.entry("stopsForOneForeignUrl", new Expected("NEEDLESS_STOP", 1)),
-            Map.entry("stopsForOneDamagedMember", new Expected("NEEDLESS_STOP", 2)),
+            Map.entry("stopsForOneDamagedMember", new Expected("NEEDLESS_STOP", 3)),
             Map.entry("ignoresTheOverlap", new Expected("SAME_KEYS", 32)),
             Map.entry("ignoresALowerRevision", new Expected("STOPS", 16)),
             Map.entry("waitsForASilentWatch", new Expected("CATCHES_UP", 7)),
