@@ -79,7 +79,7 @@ final class KubernetesSwitchIT {
 
         move(second, copyPorts.get(1));
         awaitCompaction(etcds.getFirst());
-        follow("switch", "--yes");
+        follow("switch", "--yes", "--max-pause=60s");
         assertThat(follow("status")).contains(FollowStatus.SWITCHED);
         assertProgress();
         for (Member etcd : etcds) {

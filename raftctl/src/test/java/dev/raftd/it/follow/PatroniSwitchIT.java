@@ -78,7 +78,7 @@ final class PatroniSwitchIT {
 
             restartInPause(second, first);
             assertFirstKeepsTheLock(TTL.plusSeconds(3));
-            follow("switch", "--yes");
+            follow("switch", "--yes", "--max-pause=60s");
             assertFirstKeepsTheLock(TTL.plusSeconds(3));
             assertThat(follow("status")).contains(FollowStatus.SWITCHED).doesNotContain("kept alive");
             etcds.forEach(StoreProcess::kill);
@@ -102,7 +102,7 @@ final class PatroniSwitchIT {
             restartInPause(second);
             assertSwitchIsRefused();
 
-            follow("switch", "--yes", "--skip-client-check");
+            follow("switch", "--yes", "--max-pause=60s", "--skip-client-check");
             assertFirstKeepsTheLock(TTL.multipliedBy(2).plusSeconds(5));
             Dist.Result status = tryFollow("status");
             assertThat(status.status()).as(status.toString()).isEqualTo(1);
