@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.process.ExitStatus;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -240,7 +241,7 @@ final class UpgradeIT {
         restart(1, Dist.HOME);
         restart(2, Dist.HOME);
         lead(1);
-        assertThat(member(1).status().format()).isEqualTo(new StatusResponse.FormatStatus(2, 5));
+        assertThat(member(1).status().format()).isEqualTo(new StatusResponse.FormatStatus(2, FormatLevel.NEWEST));
         catchUpWithASnapshot(3, old);
         restart(2, old);
 
