@@ -4,8 +4,8 @@ import dev.raftd.server.kv.FollowCommand;
 import dev.raftd.server.kv.StoreRefusal;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.lease.LeaseHolds;
 import dev.raftd.server.reply.Failure;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +30,11 @@ public interface CopyHost {
 
     int voters();
 
-    /// The inherited leases that are due on this leader.
-    LeaseHolds heldLeases();
+    /// The inherited leases that are due on this leader, and wait for [#releaseLease].
+    List<Long> heldLeases();
+
+    /// Lets a held lease expire.
+    void releaseLease(long id);
 
     /// The commands of one thread enter the log in the order of the calls.
     CompletableFuture<Outcome> propose(FollowCommand command);

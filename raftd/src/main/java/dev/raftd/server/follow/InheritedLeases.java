@@ -4,7 +4,6 @@ import dev.raftd.server.follow.SourceException.SourceFault;
 import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.Lease;
 import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.lease.LeaseHolds;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -47,13 +46,12 @@ final class InheritedLeases {
             goneMillis = null;
             return TICK_MILLIS;
         }
-        LeaseHolds holds = context.host().heldLeases();
-        List<Long> waiting = holds.waiting();
+        List<Long> waiting = context.host().heldLeases();
         if (waiting.isEmpty() && context.clock().now() < dueMillis) {
             return TICK_MILLIS;
         }
         try {
-            release(holds, waiting);
+            release(waiting);
             trouble.succeeded();
             return TICK_MILLIS;
         } catch (SourceException e) {
@@ -64,12 +62,12 @@ final class InheritedLeases {
         }
     }
 
-    private void release(LeaseHolds holds, List<Long> waiting) throws SourceException {
+    private void release(List<Long> waiting) throws SourceException {
         SourceMember member;
         try {
             member = link.upToDate();
         } catch (SourceException e) {
-            releaseWithoutSource(holds, waiting, e);
+            releaseWithoutSource(waiting, e);
             return;
         }
         goneMillis = null;
@@ -81,7 +79,7 @@ final class InheritedLeases {
         for (long id : waiting) {
             SourceMember.SourceLease lease = member.lease(id);
             if (lease.remainingSeconds() < 0) {
-                holds.release(id);
+                context.host().releaseLease(id);
             } else if (lease.remainingSeconds() > 0) {
                 renewed = id;
             }
@@ -108,7 +106,7 @@ final class InheritedLeases {
     }
 
     /// A lease may have been renewed just before the source stopped, so it waits for its whole time to live.
-    private void releaseWithoutSource(LeaseHolds holds, List<Long> waiting, SourceException failure) throws SourceException {
+    private void releaseWithoutSource(List<Long> waiting, SourceException failure) throws SourceException {
         if (!link.isGone() || !(knowsAllVoters || wereAllVotersChecked())) {
             goneMillis = null;
             if (waiting.isEmpty()) {
@@ -123,7 +121,7 @@ final class InheritedLeases {
             for (long id : waiting) {
                 Lease lease = view.lease(id);
                 if (lease != null && context.clock().now() - sinceMillis > lease.ttlSeconds() * 1_000) {
-                    holds.release(id);
+                    context.host().releaseLease(id);
                 }
             }
         }

@@ -7,10 +7,10 @@ import dev.raftd.server.kv.Requester;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.WriteResult;
-import dev.raftd.server.lease.LeaseHolds;
 import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -27,8 +27,13 @@ public record FollowingReplica(Replica replica, Consumer<CompletableFuture<?>> w
     }
 
     @Override
-    public LeaseHolds heldLeases() {
-        return replica.processor.leases().holds();
+    public List<Long> heldLeases() {
+        return replica.processor.leases().holds().waiting();
+    }
+
+    @Override
+    public void releaseLease(long id) {
+        replica.processor.leases().holds().release(id);
     }
 
     @Override

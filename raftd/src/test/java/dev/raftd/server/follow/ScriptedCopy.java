@@ -26,7 +26,6 @@ import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.lease.LeaseClock;
-import dev.raftd.server.lease.LeaseHolds;
 import dev.raftd.server.mvcc.ValueFiles;
 import dev.raftd.server.replica.KeyWriteReply;
 import dev.raftd.server.reply.Failure;
@@ -162,8 +161,13 @@ abstract class ScriptedCopy {
         }
 
         @Override
-        public LeaseHolds heldLeases() {
-            return leases.holds();
+        public List<Long> heldLeases() {
+            return leases.holds().waiting();
+        }
+
+        @Override
+        public void releaseLease(long id) {
+            leases.holds().release(id);
         }
 
         @Override
