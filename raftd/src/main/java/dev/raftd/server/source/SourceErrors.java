@@ -70,11 +70,10 @@ record SourceErrors(String url, boolean hasCertificate, boolean hasLogin) {
                         : ", with https:// if it uses TLS"));
     }
 
-    /// Java has no type for it. OkHttp wraps the system's error, and adds those of the host's other addresses.
+    /// OkHttp wraps the system's error, whose text depends on the locale, and adds those of the host's other addresses.
     private static boolean isRefusal(Throwable e) {
-        boolean isRefused = e instanceof ConnectException && (String.valueOf(e.getMessage()).startsWith("Connection refused")
-                || (e.getCause() != null && isRefusal(e.getCause())));
-        return isRefused && Stream.of(e.getSuppressed()).allMatch(SourceErrors::isRefusal);
+        return e instanceof ConnectException && e.getCause() instanceof ConnectException
+                && Stream.of(e.getSuppressed()).allMatch(SourceErrors::isRefusal);
     }
 
     private SourceException explain(StatusException status, String message) {
