@@ -255,7 +255,7 @@ final class UpgradeIT {
 
         restart(2, Dist.HOME);
         await("the new level", () -> level(1) == 3 && level(2) == 3 && level(3) == 3);
-        assertThat(member(1).get("/metrics").body()).contains("raftd_format_level 3", "raftd_format_level_supported 5");
+        assertThat(member(1).get("/metrics").body()).contains("raftd_format_level 3", "raftd_format_level_supported " + FormatLevel.NEWEST);
         anOlderReleaseStopsAndLosesNothing(old);
         isWriting = false;
         writes.get();
