@@ -46,14 +46,8 @@ public final class FollowGate {
 
     /// Runs the task unless the leader is known to run a release that would not understand a request about a switch.
     public void ifSupported(Caller caller, Reply<?> reply, Runnable task) {
-        guard.run(caller, Action.Administration.SWITCH_COPY, reply, requests -> {
-            Failure refusal = requests.isCopy() ? requests.switchUnsupportedReason() : null;
-            if (refusal == null) {
-                task.run();
-            } else {
-                reply.failed(refusal);
-            }
-        });
+        guard.runUnless(requests -> requests.isCopy() ? requests.switchUnsupportedReason() : null, caller,
+                Action.Administration.SWITCH_COPY, reply, task);
     }
 
     /// Call it on the leader, like the following methods. Answers with the copy's revision.

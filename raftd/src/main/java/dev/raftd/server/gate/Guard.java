@@ -23,7 +23,9 @@ import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Hands out the replica only for an action that the policy allows, and reports refusals to the audit log. Thread-safe.
@@ -102,6 +104,11 @@ final class Guard {
         if (!refuses(caller, action, Policy.check(caller, action, requests.auth()), reply)) {
             call.accept(requests);
         }
+    }
+
+    /// Like [#run], but also fails the reply if there is an obstacle.
+    void runUnless(Function<Requests, @Nullable Failure> obstacle, Caller caller, Action action, Reply<?> reply, Runnable task) {
+        run(caller, action, reply, allowed -> Optional.ofNullable(obstacle.apply(allowed)).ifPresentOrElse(reply::failed, task));
     }
 
     /// Like [#run], for an action that depends on the keys of a lease.

@@ -6,6 +6,7 @@ import dev.raftd.api.LimitsResponse;
 import dev.raftd.server.kv.CommandText;
 import dev.raftd.server.kv.LimitCommand;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.replica.Requests;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 
@@ -29,14 +30,7 @@ public final class LimitGate {
 
     /// Runs the task unless the leader is known to run a release without limits, which would not understand a forwarded request.
     public void ifSupported(Caller caller, Reply<?> reply, Runnable task) {
-        guard.run(caller, Action.Administration.CHANGE_LIMITS, reply, requests -> {
-            Failure refusal = requests.limitsUnsupportedReason();
-            if (refusal == null) {
-                task.run();
-            } else {
-                reply.failed(refusal);
-            }
-        });
+        guard.runUnless(Requests::limitsUnsupportedReason, caller, Action.Administration.CHANGE_LIMITS, reply, task);
     }
 
     /// Only the leader can set the first limit, because that raises the format level.
