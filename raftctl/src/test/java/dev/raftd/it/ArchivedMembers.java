@@ -39,10 +39,14 @@ abstract class ArchivedMembers {
     }
 
     void start(long id, Path data, int clientPort, int peerPort, String... options) throws IOException {
+        start(Dist.HOME, id, data, clientPort, peerPort, options);
+    }
+
+    void start(Path dist, long id, Path data, int clientPort, int peerPort, String... options) throws IOException {
         String clientUrl = "http://127.0.0.1:" + clientPort;
-        List<String> command = Dist.command("raftd", "start", "--id", Long.toString(id), "--data-dir", data.toString(), "--listen-client",
-                clientUrl, "--listen-peer", "http://127.0.0.1:" + peerPort, "--segment-size", "64KiB", "--reserve-size", "0B",
-                "--auto-compaction-retention", "0", "--hash-check", "200ms");
+        List<String> command = Dist.command(dist, "raftd", "start", "--id", Long.toString(id), "--data-dir", data.toString(),
+                "--listen-client", clientUrl, "--listen-peer", "http://127.0.0.1:" + peerPort, "--segment-size", "64KiB", "--reserve-size",
+                "0B", "--auto-compaction-retention", "0", "--hash-check", "200ms");
         command.addAll(RealCluster.STEADY);
         command.addAll(List.of(options));
         Member member = new Member(id, clientUrl, dir.resolve(clientPort + ".log"), command, Map.of());

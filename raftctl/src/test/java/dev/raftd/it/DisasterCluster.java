@@ -214,12 +214,8 @@ final class DisasterCluster implements AutoCloseable {
         }, this::logs);
     }
 
-    private String logs() throws IOException {
-        StringBuilder all = new StringBuilder();
-        for (Member member : members) {
-            all.append("--- member ").append(member.id).append('\n').append(member.output());
-        }
-        return all.toString();
+    private String logs() {
+        return Member.outputs(members);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.raftd.it;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import dev.raftd.TestPorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,9 +22,20 @@ public final class Dist {
 
     private Dist() {}
 
+    /// The distribution of an earlier release. Skips the test if it is not built.
+    public static Path release(String commit) {
+        Path dist = Path.of(System.getProperty("releases.dir", ""), commit, "target/dist");
+        assumeTrue(Files.isDirectory(dist), "release " + commit + " is not built; run .ci/build-release " + commit);
+        return dist;
+    }
+
     public static List<String> command(String program, String... args) {
+        return command(HOME, program, args);
+    }
+
+    static List<String> command(Path dist, String program, String... args) {
         List<String> command = new ArrayList<>();
-        command.add(HOME.resolve("bin").resolve(program).toString());
+        command.add(dist.resolve("bin").resolve(program).toString());
         command.addAll(List.of(args));
         return command;
     }

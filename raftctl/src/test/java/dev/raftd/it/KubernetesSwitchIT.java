@@ -193,14 +193,6 @@ final class KubernetesSwitchIT {
     }
 
     private String logs() {
-        StringBuilder all = new StringBuilder();
-        for (Member member : members) {
-            try {
-                all.append("--- ").append(member.clientUrl).append('\n').append(member.output());
-            } catch (IOException e) {
-                all.append(e);
-            }
-        }
-        return all.toString();
+        return Member.outputs(members);
     }
 }

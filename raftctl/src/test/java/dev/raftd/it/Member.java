@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -173,6 +174,15 @@ public final class Member implements AutoCloseable {
 
     public String output() throws IOException {
         return Files.exists(log) ? Files.readString(log) : "";
+    }
+
+    /// What all these processes have printed, for the message of a failed test.
+    public static String outputs(Collection<Member> members) {
+        StringBuilder all = new StringBuilder();
+        for (Member member : members) {
+            all.append("--- ").append(member.log.getFileName()).append('\n').append(RealCluster.quietly(member::output));
+        }
+        return all.toString();
     }
 
     private Process running() {

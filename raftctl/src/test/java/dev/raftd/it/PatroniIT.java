@@ -127,17 +127,6 @@ final class PatroniIT {
     }
 
     private String logs() {
-        StringBuilder all = new StringBuilder();
-        try {
-            for (PatroniNode node : nodes) {
-                all.append("--- ").append(node.name).append('\n').append(node.log());
-            }
-            for (Member member : members) {
-                all.append("--- member ").append(member.id).append('\n').append(member.output());
-            }
-        } catch (IOException e) {
-            all.append(e);
-        }
-        return all.toString();
+        return PatroniNode.logs(nodes) + Member.outputs(members);
     }
 }

@@ -122,6 +122,10 @@ public final class PatroniNode implements AutoCloseable {
         return patroni.output();
     }
 
+    public static String logs(List<PatroniNode> nodes) {
+        return Member.outputs(nodes.stream().map(node -> node.patroni).toList());
+    }
+
     /// The result of a statement; empty if it fails, for example because the server is not running yet.
     public String sql(String statement) throws IOException, InterruptedException {
         return Dist.run("", List.of(binaries.resolve("psql").toString(), "-XAtw", "-h", "127.0.0.1", "-p", Integer.toString(postgresPort),

@@ -155,14 +155,10 @@ public final class RealCluster implements AutoCloseable {
     }
 
     String outputs() {
-        StringBuilder all = new StringBuilder();
-        for (Member member : members) {
-            all.append("--- member ").append(member.id).append('\n').append(quietly(member::output));
-        }
-        return all.toString();
+        return Member.outputs(members);
     }
 
-    private static String quietly(Callable<String> text) {
+    static String quietly(Callable<String> text) {
         try {
             return text.call();
         } catch (Exception e) {

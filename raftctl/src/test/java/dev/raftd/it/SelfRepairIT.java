@@ -306,13 +306,7 @@ class SelfRepairIT {
     }
 
     private void await(String what, RealCluster.Condition condition) {
-        RealCluster.await(what, condition, () -> {
-            StringBuilder all = new StringBuilder();
-            for (Member member : members) {
-                all.append("--- member ").append(member.id).append('\n').append(member.output());
-            }
-            return all.toString();
-        });
+        RealCluster.await(what, condition, () -> Member.outputs(members));
     }
 
     private void loseVolume(Member member) throws IOException {

@@ -1,7 +1,6 @@
 package dev.raftd.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.api.StatusResponse;
@@ -53,12 +52,6 @@ final class UpgradeIT {
         writer.close();
     }
 
-    private static Path release(String commit) {
-        Path dist = Path.of(System.getProperty("releases.dir", ""), commit, "target/dist");
-        assumeTrue(Files.isDirectory(dist), "release " + commit + " is not built; run .ci/build-release " + commit);
-        return dist;
-    }
-
     private String peerUrl(int id) {
         return "http://127.0.0.1:" + peerPorts.get(id - 1);
     }
@@ -97,13 +90,7 @@ final class UpgradeIT {
     }
 
     private void await(String what, RealCluster.Condition condition) {
-        RealCluster.await(what, condition, () -> {
-            StringBuilder outputs = new StringBuilder();
-            for (Member member : members.values()) {
-                outputs.append("--- member ").append(member.id).append('\n').append(member.output());
-            }
-            return outputs.toString();
-        });
+        RealCluster.await(what, condition, () -> Member.outputs(members.values()));
     }
 
     /// Sends writes to the members in turn. Like a real client, it repeats a write with its idempotency key until it is acknowledged.
@@ -184,7 +171,7 @@ final class UpgradeIT {
     @Test
     @Tag("gate")
     void aRollingUpgradeFromThePreviousReleaseAndARollbackLoseNoWrite() throws Exception {
-        Path previous = release("c64250f6");
+        Path previous = Dist.release("c64250f6");
         for (int id = 1; id <= SIZE; id++) {
             start(id, previous, FREQUENT_SNAPSHOTS);
         }
@@ -230,7 +217,7 @@ final class UpgradeIT {
 
     @Test
     void aRollingUpgradeAndARollbackLoseNoWrite() throws Exception {
-        Path old = release("cf918151");
+        Path old = Dist.release("cf918151");
         for (int id = 1; id <= SIZE; id++) {
             start(id, old, FREQUENT_SNAPSHOTS);
         }
@@ -291,7 +278,7 @@ final class UpgradeIT {
 
     @Test
     void aMixedClusterWithTheFirstReleaseSaysSoAndWorksOnceAllAreUpgraded() throws Exception {
-        Path first = release("77fb2349");
+        Path first = Dist.release("77fb2349");
         for (int id = 1; id <= SIZE; id++) {
             start(id, first, List.of("--snapshot-every", Integer.toString(20 * id * id)));
         }
@@ -329,7 +316,7 @@ final class UpgradeIT {
         Path archive = dir.resolve("archive");
         List<String> backup = List.of("--backup-to", archive.toString());
         for (int id = 1; id <= SIZE; id++) {
-            start(id, release("c64250f6"), backup);
+            start(id, Dist.release("c64250f6"), backup);
         }
         for (int id = 1; id <= SIZE; id++) {
             archiveAWriteAsLeader(id);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.FollowStatus;
 import dev.raftd.it.Dist;
+import dev.raftd.it.Member;
 import dev.raftd.it.PatroniNode;
 import dev.raftd.it.RealCluster;
 import dev.raftd.server.etcd.EtcdApi;
@@ -203,17 +204,6 @@ final class PatroniSwitchIT {
     }
 
     private String logs() {
-        StringBuilder all = new StringBuilder();
-        try {
-            for (PatroniNode node : nodes) {
-                all.append("--- ").append(node.name).append('\n').append(node.log());
-            }
-            for (StoreProcess copy : copies) {
-                all.append("--- ").append(copy.name()).append('\n').append(copy.member().output());
-            }
-        } catch (IOException e) {
-            all.append(e);
-        }
-        return all.toString();
+        return PatroniNode.logs(nodes) + Member.outputs(copies.stream().map(StoreProcess::member).toList());
     }
 }

@@ -11,7 +11,6 @@ import dev.raftd.it.campaign.Tracer;
 import dev.raftd.server.etcd.EtcdApi;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,8 +126,7 @@ final class FailoverIT {
     @Tag("full")
     @Tag("soak-faults")
     void aSurvivorOfRelease030VotesAfterItsElectionTimeout() throws Exception {
-        Path release = Path.of(System.getProperty("releases.dir", ""), RELEASE_030, "target/dist");
-        assumeTrue(Files.isDirectory(release), "release " + RELEASE_030 + " is not built; run .ci/build-release " + RELEASE_030);
+        Path release = Dist.release(RELEASE_030);
         start(Dist.HOME, EAGER);
         start(Dist.HOME, EAGER);
         start(release, EAGER);
