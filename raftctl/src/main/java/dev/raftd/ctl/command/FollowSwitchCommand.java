@@ -27,7 +27,7 @@ final class FollowSwitchCommand implements Callable<Integer> {
 
     private final Invocation invocation;
 
-    @Option(names = "--dry-run", description = "Run the checks, and change nothing.")
+    @Option(names = "--dry-run", description = "Only run the checks. This also raises the format level of the copy.")
     private boolean dryRun;
 
     @Option(names = {"-y", "--yes"}, description = "Do not ask for confirmation.")
