@@ -207,7 +207,8 @@ final class SiteFaults {
                     return both(connected(scene.victim(), 40, ""), few);
                 }).repairedBy(AdvisedStep.CLOSE_CONNECTIONS),
                 slow("a follower has 1000 watches that nothing reads", Victim.CLUSTER, NONE,
-                        scene -> connected(scene.victim(), 1000, "GET " + Paths.WATCH + "?prefix=load HTTP/1.1\r\nHost: raftd\r\n\r\n")),
+                        scene -> connected(scene.victim(), 1000,
+                                "GET " + Paths.WATCH + "?prefix=load HTTP/1.1\r\nHost: localhost\r\n\r\n")),
                 slow("the endpoints belong to two clusters", Victim.CLUSTER, Set.of(CauseCode.WRONG_CLUSTER), scene -> {
                     MemberLocation location = scene.network().location(FOREIGN_ID);
                     Member foreign = scene.victim().member
