@@ -13,6 +13,7 @@ import dev.raftd.server.process.RemovedException;
 import dev.raftd.server.process.ResourceStack;
 import dev.raftd.server.process.ServiceManager;
 import dev.raftd.server.process.StopSignal;
+import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recording.RecordingWriter;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.replica.Replica;
@@ -39,6 +40,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -66,10 +68,28 @@ public final class Raftd {
         this.dialer = dialer;
         this.copy = copy;
         this.repair = repair;
-        exit = new ProcessExit(config.id(), config.storage().dataDir(), config.process().removedStatus(), config.cluster().otherPeerUrls(),
-                dialer);
+        exit = processExit(config, dialer);
         if (repair != null) {
             exit.onHalt(SelfRepairStart::exitReason, repair::noteFault);
+        }
+    }
+
+    private static ProcessExit processExit(MemberConfig config, PeerDialer dialer) {
+        return new ProcessExit(config.id(), config.storage().dataDir(), config.process().removedStatus(), config.cluster().otherPeerUrls(),
+                dialer);
+    }
+
+    /// Runs a step that precedes the start. If it fails, tells the other members why, as the start itself does.
+    public static <T> T beforeStart(MemberConfig config, Callable<T> step) throws Exception {
+        try {
+            return step.call();
+        } catch (Exception e) {
+            try {
+                processExit(config, new PeerDialer(config.security().openTls().peer())).reportStartFailure(e);
+            } catch (UsageException noCertificates) {
+                e.addSuppressed(noCertificates);
+            }
+            throw e;
         }
     }
 
@@ -81,14 +101,20 @@ public final class Raftd {
         ReadPool.reserveCarriers();
         MemberTls tls = given.security().openTls();
         PeerDialer dialer = new PeerDialer(tls.peer());
-        CopyStart copy = new CopyStart(given, tls);
-        copy.requireNoOtherData();
-        copy.importIfEmpty();
+        CopyStart copy = beforeStart(given, () -> {
+            CopyStart checked = new CopyStart(given, tls);
+            checked.requireNoOtherData();
+            checked.importIfEmpty();
+            return checked;
+        });
         ClusterConfig.RepairSettings settings = given.cluster().repair();
-        SelfRepairStart repair = settings == null ? null : new SelfRepairStart(given, settings, tls, dialer, copy);
+        SelfRepairStart repair = settings == null
+                ? null
+                : beforeStart(given, () -> new SelfRepairStart(given, settings, tls, dialer, copy));
         boolean isRunning = false;
         while (!isRunning) {
-            isRunning = new Raftd(repair == null ? given : repair.await(), tls, dialer, copy, repair).tryStart(onListening);
+            MemberConfig config = repair == null ? given : beforeStart(given, repair::await);
+            isRunning = new Raftd(config, tls, dialer, copy, repair).tryStart(onListening);
         }
         new CountDownLatch(1).await();
         return ExitStatus.OK;

@@ -36,19 +36,23 @@ abstract class MemberCommand extends SettingsCommand {
         EtcdLog.configure(sources.get(LOG_FORMAT), sources.get(LOG_LEVEL), LogOutputs.of(sources));
         Logger log = LoggerFactory.getLogger(getClass());
         Consumer<String> announce = logStarted(log);
-        return Raftd.run(prepare(), announce.andThen(_ -> log.info("version {}, heap {} MiB, arguments: {}", BuildVersion.NUMBER,
+        MemberConfig given = given();
+        MemberConfig config = Raftd.beforeStart(given, () -> prepare(given));
+        return Raftd.run(config, announce.andThen(_ -> log.info("version {}, heap {} MiB, arguments: {}", BuildVersion.NUMBER,
                 MemoryPlan.processHeapBytes() >> 20, sources.summary())));
     }
 
-    /// Returns the configuration after checking the data directory against it, and implements `--force-new-cluster`.
-    final MemberConfig prepare() throws UsageException, UnavailableException, RecoveryException {
-        MemberConfig given;
+    final MemberConfig given() throws UsageException {
         try {
-            given = MemberConfig.of(sources());
+            return MemberConfig.of(sources());
         } finally {
             // a misspelled variable may be the cause of the error
             sources().warnings().forEach(warning -> LoggerFactory.getLogger(getClass()).warn("{}", warning));
         }
+    }
+
+    /// Returns the configuration after checking the data directory against it, and implements `--force-new-cluster`.
+    final MemberConfig prepare(MemberConfig given) throws UsageException, UnavailableException, RecoveryException {
         if (given.cluster().named() != null && sources().find(DATA_DIR) == null) {
             StartChecks.requireNotMisplaced(given.storage().dataDir());
         }

@@ -25,6 +25,8 @@ import org.slf4j.LoggerFactory;
 public final class ProcessExit implements FatalHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessExit.class);
     private static final Duration NOTICE_TIMEOUT = Duration.ofMillis(300);
+    /// A process that has just started must first load the classes for the notice, and for TLS.
+    private static final Duration START_NOTICE_TIMEOUT = Duration.ofSeconds(3);
     /// Limits the time for reporting the reason, because a stalled disk must not keep the process alive.
     private static final Duration HALT_TIMEOUT = Duration.ofMillis(500);
     /// Applies instead if the next start depends on what this process stores.
@@ -111,7 +113,7 @@ public final class ProcessExit implements FatalHandler {
                 // disconnect first, so that this member sends no more Raft messages
                 disconnect.run();
                 beforeReport.accept(cause);
-                report(reason);
+                report(reason, NOTICE_TIMEOUT);
             });
             reporter.join(reason.equals(ExitReason.of(cause)) && !isRollback(cause) ? HALT_TIMEOUT : STORE_TIMEOUT);
         } catch (InterruptedException e) {
@@ -126,7 +128,7 @@ public final class ProcessExit implements FatalHandler {
     /// Reports that the process was stopped normally.
     public void reportStopped(Collection<String> urls) {
         peerUrls = () -> urls;
-        report(new ExitReason("stopped", "it received a signal to stop", ExitStatus.OK));
+        report(new ExitReason("stopped", "it received a signal to stop", ExitStatus.OK), NOTICE_TIMEOUT);
     }
 
     /// Reports that a signal ended the start. Before the data directory is open, another process may be running this member.
@@ -140,7 +142,7 @@ public final class ProcessExit implements FatalHandler {
     public void reportStartFailure(Throwable cause) {
         ExitReason reason = ExitReason.of(cause);
         if (!isAlreadyRunning(reason)) {
-            report(reason);
+            report(reason, START_NOTICE_TIMEOUT);
         }
     }
 
@@ -157,8 +159,8 @@ public final class ProcessExit implements FatalHandler {
         }
     }
 
-    private void report(ExitReason reason) {
-        new ProcessNotice(reason.exitStatus(), reason.code(), reason.message()).send(dialer, id, peerUrls.get(), NOTICE_TIMEOUT);
+    private void report(ExitReason reason, Duration timeout) {
+        new ProcessNotice(reason.exitStatus(), reason.code(), reason.message()).send(dialer, id, peerUrls.get(), timeout);
         DataDir dataDir = dir;
         if (dataDir != null) {
             write(dataDir, reason);

@@ -116,7 +116,8 @@ final class BothCommandsTest {
         }
         StartCommand start = new StartCommand(Map.of());
         new CommandLine(start).parseArgs("--id=1", "--data-dir=" + dir, "--force-new-cluster");
-        assertThatThrownBy(start::prepare).isInstanceOf(UsageException.class).hasMessageContaining("belongs to member 7, not 1");
+        assertThatThrownBy(() -> start.prepare(start.given())).isInstanceOf(UsageException.class)
+                .hasMessageContaining("belongs to member 7, not 1");
         assertThat(DataDir.identityOf(RealDisk.openReadOnly(dir))).isEqualTo(new Identity(7, 42));
     }
 

@@ -336,7 +336,7 @@ class EtcdCommandTest {
         createMember(data, 2);
         EtcdCommand command = new EtcdCommand(Map.of());
         new CommandLine(command).parseArgs("--data-dir=" + data, "--force-new-cluster", "--snapshot-count=-1");
-        assertThatThrownBy(command::prepare).isInstanceOf(UsageException.class).hasMessageContaining("--snapshot-count");
+        assertThatThrownBy(command::given).isInstanceOf(UsageException.class).hasMessageContaining("--snapshot-count");
         assertThat(dir.toFile().list()).containsExactly("data");
         assertThat(DataDir.identityOf(RealDisk.openReadOnly(data))).isEqualTo(new Identity(1, 2));
     }
@@ -349,10 +349,10 @@ class EtcdCommandTest {
         EtcdCommand command = new EtcdCommand(Map.of());
         new CommandLine(command).parseArgs("--data-dir=" + data);
         createMember(unfinished, 2);
-        command.prepare();
+        command.prepare(command.given());
         assertThat(DataDir.identityOf(RealDisk.openReadOnly(data))).as("the former directory was renamed").isEqualTo(new Identity(1, 2));
         createMember(unfinished, 3);
-        command.prepare();
+        command.prepare(command.given());
         assertThat(unfinished).as("the member continues in the former directory").doesNotExist();
         assertThat(DataDir.identityOf(RealDisk.openReadOnly(data))).isEqualTo(new Identity(1, 2));
     }

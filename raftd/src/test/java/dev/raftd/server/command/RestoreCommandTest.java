@@ -79,13 +79,13 @@ final class RestoreCommandTest {
     private MemberConfig etcd(String line) throws Exception {
         EtcdCommand command = new EtcdCommand(Map.of());
         new CommandLine(command).parseArgs(words(line));
-        return command.prepare();
+        return command.prepare(command.given());
     }
 
     private MemberConfig start(String line) throws Exception {
         StartCommand command = new StartCommand();
         new CommandLine(command).parseArgs(words(line));
-        return command.prepare();
+        return command.prepare(command.given());
     }
 
     private List<String> tree() throws IOException {

@@ -13,6 +13,8 @@ import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.membership.PeerProbe;
 import dev.raftd.server.net.ListenerTls;
 import dev.raftd.server.net.Listeners;
+import dev.raftd.server.process.ProcessExit;
+import dev.raftd.server.process.UsageException;
 import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.tls.MemberTls;
 import dev.raftd.server.tls.TestPki;
@@ -22,6 +24,8 @@ import dev.raftd.server.tls.TlsSettings;
 import dev.raftd.tls.Credentials;
 import dev.raftd.tls.Trust.Usage;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -143,6 +147,17 @@ final class PeerTlsTest {
         new ProcessNotice(0, "stopped", "it was stopped").send(dialer, 1, List.of(url), Duration.ofSeconds(TestPeer.WAIT_SECONDS));
         assertThat(TestPki.await(() -> Optional.ofNullable(to.transport.links().getFirst().exit())).code()).isEqualTo("stopped");
         assertThat(sides).as("probes are no failed handshakes").allSatisfy(side -> assertThat(side.tls.evidence().failures()).isEmpty());
+    }
+
+    @Test
+    void aFailedStartWaitsForTheSlowHandshakeOfItsNotice() throws Exception {
+        PeerDialer dialer = new PeerDialer(good().tls.peer());
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            ProcessExit exit = new ProcessExit(1, dir, 0, List.of("https://127.0.0.1:" + silent.getLocalPort()), dialer);
+            long startNanos = System.nanoTime();
+            exit.reportStartFailure(new UsageException("a wrong option"));
+            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofSeconds(2));
+        }
     }
 
     @Test
