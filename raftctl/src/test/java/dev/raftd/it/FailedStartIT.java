@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,16 +41,31 @@ final class FailedStartIT {
         }
     }
 
+    @Test
+    void aSecondProcessOfARunningMemberReportsNoExit(@TempDir Path dir) throws Exception {
+        try (RealCluster cluster = RealCluster.steady(dir, 2)) {
+            assertStartFails(cluster, "usage", "--follow=https://127.0.0.1:" + cluster.members.getFirst().clientPort(),
+                    "--follow-trusted-ca-file=" + dir.resolve("missing.pem"));
+            assertThat(exitCodes(cluster)).isEmpty();
+        }
+    }
+
     private static void assertReported(RealCluster cluster, String code, String... options) throws IOException, InterruptedException {
+        assertStartFails(cluster, code, options);
+        cluster.await("the notice " + code, () -> exitCodes(cluster).contains(code));
+    }
+
+    private static void assertStartFails(RealCluster cluster, String code, String... options) throws IOException, InterruptedException {
         try (Member failing = cluster.members.getLast()
                 .withCommand(command -> Stream.concat(command.stream(), Stream.of(options)).toList(), Map.of())) {
             failing.start();
             assertThat(failing.awaitExit()).isNotZero();
             assertThat(failing.output()).contains("raftd: " + code + ": ");
         }
-        cluster.await("the notice " + code, () -> {
-            List<Evidence.Link> links = cluster.members.getFirst().get(Paths.WHY, Evidence.class).links();
-            return links.stream().map(Evidence.Link::exit).anyMatch(exit -> exit != null && exit.code().equals(code));
-        });
+    }
+
+    private static List<String> exitCodes(RealCluster cluster) throws IOException, InterruptedException {
+        return cluster.members.getFirst().get(Paths.WHY, Evidence.class).links().stream().map(Evidence.Link::exit)
+                .filter(Objects::nonNull).map(Evidence.Exit::code).toList();
     }
 }

@@ -7,12 +7,14 @@ import dev.raftd.server.inspect.HistoryFiles;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.net.ReadPool;
 import dev.raftd.server.process.CollectionTrigger;
+import dev.raftd.server.process.ExitReason;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.ProcessExit;
 import dev.raftd.server.process.RemovedException;
 import dev.raftd.server.process.ResourceStack;
 import dev.raftd.server.process.ServiceManager;
 import dev.raftd.server.process.StopSignal;
+import dev.raftd.server.process.UnavailableException;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recording.RecordingWriter;
 import dev.raftd.server.recovery.RecoveryException;
@@ -84,12 +86,21 @@ public final class Raftd {
         try {
             return step.call();
         } catch (Exception e) {
-            try {
-                processExit(config, new PeerDialer(config.security().openTls().peer())).reportStartFailure(e);
-            } catch (UsageException noCertificates) {
-                e.addSuppressed(noCertificates);
-            }
+            reportUnlessRunning(config, e);
             throw e;
+        }
+    }
+
+    /// Ports that are in use suggest that the member runs in another process, whose lock this one may have no permission to check.
+    private static void reportUnlessRunning(MemberConfig config, Exception cause) {
+        try {
+            MemberTls tls = config.security().openTls();
+            if (!ExitReason.of(cause).code().equals("address_in_use")) {
+                new ListenAddresses(config, tls).requireUsable();
+            }
+            processExit(config, new PeerDialer(tls.peer())).reportStartFailure(cause);
+        } catch (UsageException | UnavailableException | RuntimeException e) {
+            cause.addSuppressed(e);
         }
     }
 
