@@ -46,7 +46,7 @@ final class IncidentFaults {
 
     /// A fault of the file system that is mounted at a directory.
     interface VolumeFault {
-        ActiveFault inject(Path mountPoint) throws IOException;
+        ActiveFault inject(Path mountPoint) throws IOException, InterruptedException;
     }
 
     private IncidentFaults() {}
@@ -134,7 +134,7 @@ final class IncidentFaults {
     }
 
     /// Moves the victim's data to a file system of its own, so that the fault affects no other process.
-    static ActiveFault onOwnVolume(Scene scene, VolumeFault fault) throws IOException {
+    static ActiveFault onOwnVolume(Scene scene, VolumeFault fault) throws IOException, InterruptedException {
         String missing = Machine.missing(true, "mkfs.ext4", "losetup", "fsfreeze", "findmnt");
         assumeTrue(missing == null, "a separate file system: " + missing);
         Host victim = scene.victim();
@@ -157,7 +157,7 @@ final class IncidentFaults {
         });
     }
 
-    private static ActiveFault fewIops(Scene scene) throws IOException {
+    private static ActiveFault fewIops(Scene scene) throws IOException, InterruptedException {
         Path group = controlGroup(scene, "blkio");
         return onOwnVolume(scene, mountPoint -> {
             String device = Machine.run("findmnt", "-n", "-o", "MAJ:MIN", mountPoint.toString()).strip();

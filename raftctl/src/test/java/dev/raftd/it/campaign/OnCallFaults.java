@@ -222,7 +222,7 @@ final class OnCallFaults {
         };
     }
 
-    private static ActiveFault lowThroughput(Scene scene) throws IOException {
+    private static ActiveFault lowThroughput(Scene scene) throws IOException, InterruptedException {
         Path group = controlGroup(scene, "blkio");
         return onOwnVolume(scene, mountPoint -> {
             String device = Machine.run("findmnt", "-n", "-o", "MAJ:MIN", mountPoint.toString()).strip();

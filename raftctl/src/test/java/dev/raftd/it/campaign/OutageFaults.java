@@ -156,8 +156,8 @@ final class OutageFaults {
                             List<String> fill = List.of("fallocate", "-l", "2G", core.toString());
                             Machine.execute("", fill);
                             scene.victim().startFully();
-                            Machine.execute("", fill); // a start may delete log segments that earlier faults left behind
-                            return () -> Files.delete(core);
+                            // at any time, the member may delete files that earlier faults left behind
+                            return both(repeated(_ -> Machine.execute("", fill)), () -> Files.delete(core));
                         })).repairedBy(AdvisedStep.FREE_SPACE),
                 lengthy("a cron job compresses the leader's older log segments before a reboot", Victim.LEADER,
                         Set.of(CauseCode.EXITED, CauseCode.LOST_DATA), OutageFaults::compressedSegments).repairedBy(AdvisedStep.REPLACE),
@@ -188,7 +188,7 @@ final class OutageFaults {
     }
 
     /// Each sync waits about 500 ms behind a large write.
-    private static ActiveFault imagePull(Scene scene) throws IOException {
+    private static ActiveFault imagePull(Scene scene) throws IOException, InterruptedException {
         Path group = controlGroup(scene, "blkio");
         return onOwnVolume(scene, mountPoint -> {
             String device = Machine.run("findmnt", "-n", "-o", "MAJ:MIN", mountPoint.toString()).strip();
