@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds this build of the library, its earlier releases and its dependencies.
 final class Libraries {
-    private static final Map<String, String> JAR_VERSIONS = Map.of("77fb2349", "0.1.0", "cf918151", "0.1.0", "c64250f6", "0.3.0");
+    private static final Map<String, String> JAR_VERSIONS = Map.of("77fb2349", "0.1.0", "cf918151", "0.1.0", "c64250f6", "0.3.0",
+            "cb02a0aa", "0.4.0");
 
     private Libraries() {}
 
@@ -28,7 +29,7 @@ final class Libraries {
     /// Skips the test if the release is not built.
     static Path release(String commit) {
         Path jar = Path.of(System.getProperty("releases.dir"), commit, "common/target/common-" + JAR_VERSIONS.get(commit) + ".jar");
-        assumeTrue(Files.exists(jar), () -> "the comparison with release " + commit + " is skipped; run .ci/build-release " + commit);
+        assumeTrue(Files.exists(jar), () -> "release " + commit + " is not built; run .ci/build-release " + commit);
         return jar;
     }
 

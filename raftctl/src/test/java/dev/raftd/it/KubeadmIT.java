@@ -87,7 +87,7 @@ final class KubeadmIT {
     }
 
     private void aMoveDoesNotBeginWithoutWhatItNeeds() throws Exception {
-        assertRefused("IMAGE=raftd:0.4.0\n" + prepare, "the tag must begin with 99.0.0-");
+        assertRefused("IMAGE=raftd:0.5.0\n" + prepare, "the tag must begin with 99.0.0-");
         assertRefused("WORK=/var/lib/etcd/move\n" + prepare, "choose a WORK outside /var/lib/etcd");
         assertRefused("curl() { return 7; }\n" + prepare, "must be reachable");
         assertRefused("PATH=/usr/bin\n" + prepare, "install the missing programs");

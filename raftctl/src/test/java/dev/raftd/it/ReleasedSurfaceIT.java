@@ -67,14 +67,16 @@ class ReleasedSurfaceIT {
     void requestsAndCommandsReturnWhatTheReleasesReturned() throws IOException, InterruptedException {
         Map<String, Set<String>> first = Surface.observed("77fb2349");
         Map<String, Set<String>> second = Surface.observed("cf918151");
-        Map<String, Set<String>> latest = Surface.observed("c64250f6");
-        assertThat(latest.keySet()).containsAll(first.keySet()).containsAll(second.keySet());
+        Map<String, Set<String>> third = Surface.observed("c64250f6");
+        Map<String, Set<String>> latest = Surface.observed("cb02a0aa");
+        assertThat(latest.keySet()).containsAll(first.keySet()).containsAll(second.keySet()).containsAll(third.keySet());
         second.keySet().removeAll(ERRORS_OF_CF918151);
         List<String> missing = new ArrayList<>();
         try (SurfaceProbe probe = new SurfaceProbe(leader)) {
             for (String request : latest.keySet()) {
                 Set<String> facts = probe.facts(prepare(request));
                 missing.addAll(missing(request, latest, facts));
+                missing.addAll(missing(request, third, facts));
                 missing.addAll(missing(request, first, facts));
                 if (!LATE_IN_CF918151.contains(request)) {
                     missing.addAll(missing(request, second, facts));
@@ -114,7 +116,7 @@ class ReleasedSurfaceIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"cf918151", "c64250f6"})
+    @ValueSource(strings = {"cf918151", "c64250f6", "cb02a0aa"})
     @Tag("gate")
     void everyRouteIsServed(String commit) throws IOException, InterruptedException {
         try (SurfaceProbe probe = new SurfaceProbe(leader)) {
@@ -130,13 +132,16 @@ class ReleasedSurfaceIT {
         }
     }
 
-    /// The files name two groups of routes only by their prefix.
+    /// The files name some routes only by their prefix.
     private static Stream<String> expand(String route) {
         String paths = switch (route) {
-            case "POST /v1/auth/..." -> "authenticate enable disable status user/add user/changepw user/get user/delete user/list "
-                    + "user/grant user/revoke role/add role/get role/delete role/list role/grant role/revoke";
+            case "POST /v1/auth/...", "POST /v1/auth/" -> "authenticate enable disable status user/add user/changepw user/get user/delete "
+                    + "user/list user/grant user/revoke role/add role/get role/delete role/list role/grant role/revoke";
             case "POST /v1/etcd/" -> "kv/range kv/put kv/deleterange kv/txn lease/grant lease/timetolive lease/leases "
                     + "cluster/member/list maintenance/status";
+            case "POST /v1/members/" -> "1/replace 4/promote";
+            case "DELETE /v1/members/" -> "4";
+            case "PUT /v1/kv" -> "/KEY";
             default -> "";
         };
         return Stream.of(paths.split(" ")).map(path -> route.replace("...", "") + path);
@@ -147,7 +152,7 @@ class ReleasedSurfaceIT {
     @Tag("alone")
     void raftctlOfCf918151ReadsTheResponses() throws IOException, InterruptedException {
         Path raftctl = Path.of(System.getProperty("releases.dir"), "cf918151/target/dist/bin/raftctl");
-        assumeTrue(Files.exists(raftctl), "the comparison with release cf918151 is skipped; run .ci/build-release cf918151");
+        assumeTrue(Files.exists(raftctl), "release cf918151 is not built; run .ci/build-release cf918151");
         for (String command : List.of("status", "why", "members", "ls")) {
             Dist.Result result = Dist.run("", List.of(raftctl.toString(), "-e", leader.clientUrl, "-o", "json", command));
             assertThat(result.status()).as("%s: %s", command, result).isZero();

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Clusters with members of this build and of earlier releases.
 @Tag("full")
@@ -168,10 +170,11 @@ final class UpgradeIT {
         assertThat(stored).as("member %d", id).containsAllEntriesOf(expected);
     }
 
-    @Test
+    @ParameterizedTest
+    @CsvSource({"cb02a0aa, 0.4.0", "c64250f6, 0.3.0"})
     @Tag("gate")
-    void aRollingUpgradeFromThePreviousReleaseAndARollbackLoseNoWrite() throws Exception {
-        Path previous = Dist.release("c64250f6");
+    void aRollingUpgradeFromThePreviousReleaseAndARollbackLoseNoWrite(String commit, String version) throws Exception {
+        Path previous = Dist.release(commit);
         for (int id = 1; id <= SIZE; id++) {
             start(id, previous, FREQUENT_SNAPSHOTS);
         }
@@ -188,13 +191,13 @@ final class UpgradeIT {
 
         replaceAll(previous, Dist.HOME);
         assertAllData(leases, limits);
-        assertThat(member(1).status().self().version()).isNotEqualTo("0.3.0");
+        assertThat(member(1).status().self().version()).isNotEqualTo(version);
 
         replaceAll(Dist.HOME, previous);
         isWriting = false;
         writes.get();
         assertAllData(leases, limits);
-        assertThat(member(1).status().self().version()).isEqualTo("0.3.0");
+        assertThat(member(1).status().self().version()).isEqualTo(version);
     }
 
     private void assertAllData(JsonNode leases, JsonNode limits) throws IOException, InterruptedException {

@@ -1,0 +1,94 @@
+package dev.raftd.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.raftd.api.FollowStatus;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The programs open the two clusters that release 0.4.0 wrote. The archive's `README.txt` describes them.
+final class Release040ArchiveIT extends ArchivedMembers {
+    private static final String FIRST_TIMELINE = "41d3c648fac853c3";
+
+    private Path data;
+    private JsonNode expected;
+
+    @BeforeEach
+    void unpackRelease() throws IOException {
+        data = unpack("cb02a0aa");
+        expected = Member.JSON.readTree(data.resolve("expected.json").toFile());
+    }
+
+    private String file(String name) {
+        return data.resolve(name).toString();
+    }
+
+    private static ObjectNode values(Member member) throws IOException {
+        JsonNode response = member.awaitRead("/v1/kv?prefix=&limit=1000", JsonNode.class);
+        ObjectNode values = Member.JSON.createObjectNode();
+        response.get("kvs").forEach(kv -> values.set(kv.get("key").asText(), kv.get("value")));
+        return values;
+    }
+
+    @Test
+    void theRestoredClusterOpensWholeAndKeepsBothTimelines() throws Exception {
+        for (int id = 1; id <= 3; id++) {
+            start(id, data.resolve("timelines/" + id), 25_600 + 10 * id, 25_601 + 10 * id, "--backup-to", file("timelines/archive"));
+        }
+        assertOpen("timelines", 5);
+        assertArchiveContinues("timelines");
+
+        Member earlier = createCluster("restore", file("timelines/archive"), "--timeline", FIRST_TIMELINE, "--to-revision",
+                expected.at("/timelines/lostRevision").asText());
+        assertThat(values(earlier)).isEqualTo(expected.at("/timelines/lostKeys"));
+    }
+
+    @Test
+    void theSwitchedCopyOpensWholeAndAcceptsWrites() throws Exception {
+        start(1, data.resolve("switched/1"), 25_660, 25_661, "--backup-to", file("switched/archive"));
+        assertOpen("switched", 7);
+        assertThat(members.getFirst().status().follow().state()).isEqualTo(FollowStatus.PROMOTED);
+        assertArchiveContinues("switched");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"timelines, backup.snap", "timelines, archive", "switched, archive"})
+    void aBackupIsRestored(String cluster, String source) throws Exception {
+        assertThat(values(createCluster("restore", file(cluster + "/" + source)))).isEqualTo(expected.get(cluster).get("keys"));
+    }
+
+    private void assertOpen(String cluster, int formatLevel) throws Exception {
+        for (Member member : members) {
+            awaitHealthy(member);
+            assertThat(values(member)).isEqualTo(expected.get(cluster).get("keys"));
+            assertThat(member.status().format().level()).isEqualTo(formatLevel);
+        }
+    }
+
+    /// Ends the members.
+    private void assertArchiveContinues(String cluster) throws Exception {
+        Member first = members.getFirst();
+        long index = Member.JSON.readTree(first.put("new", "value", "new").body()).required("index").asLong();
+        RealCluster.await("the archive", () -> isArchived(index), () -> Member.outputs(members));
+        members.forEach(Member::kill);
+
+        run("raftd", "backup", "verify", file(cluster + "/archive"));
+        ObjectNode keys = expected.get(cluster).get("keys").deepCopy();
+        assertThat(values(createCluster("restore", file(cluster + "/archive")))).isEqualTo(keys.put("new", "value"));
+    }
+
+    private boolean isArchived(long index) throws IOException, InterruptedException {
+        for (Member member : members) {
+            if (member.get("/v1/status", JsonNode.class).at("/backup/index").asLong() >= index) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
