@@ -28,7 +28,7 @@
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
     <top.dir>${maven.multiModuleProjectDirectory}</top.dir>
     <dist.dir>${top.dir}/target/dist</dist.dir>
-    <!-- etcd-io/raft's public test data; tests that need it are skipped if the directory does not exist -->
+    <!-- etcd-io/raft's public test data; if the directory does not exist, the tests use what .ci/install-tools has fetched -->
     <conformance.dir>${top.dir}/../shared/conformance/etcd-raft</conformance.dir>
     <!-- builds of earlier releases, made by .ci/build-release; tests that need one are skipped if it does not exist -->
     <releases.dir>${top.dir}/target/releases</releases.dir>
@@ -360,6 +360,11 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>conformance-dir</id>
+      <activation><property><name>env.CONFORMANCE_DIR</name></property></activation>
+      <properties><conformance.dir>${env.CONFORMANCE_DIR}</conformance.dir></properties>
+    </profile>
     <profile>
       <!-- A build without tests also skips the checks of the sources, which would double its time. -->
       <id>no-checks</id>

@@ -8,15 +8,18 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/// Runs the public data files of etcd-io/raft, if the directory of the system property `conformance.dir` exists.
+/// Runs the public data files of etcd-io/raft: those in the directory `conformance.dir`, or else those that `.ci/install-tools` fetched.
 class ConformanceTest {
     /// Without the directory, there is one skipped test, so that the report shows it.
     private static Stream<DynamicTest> tests(String suite) {
-        Path folder = Path.of(System.getProperty("conformance.dir", ""), suite);
+        Path top = Path.of(System.getProperty("top.dir"));
+        Path configured = top.resolve(System.getProperty("conformance.dir"));
+        Path folder = (Files.isDirectory(configured) ? configured : top.resolve("target/tools/conformance")).resolve(suite);
         if (Files.isDirectory(folder)) {
             return ScenarioFiles.tests(folder);
         }
-        return Stream.of(DynamicTest.dynamicTest(suite, () -> abort("no data files at " + folder.toAbsolutePath())));
+        String reason = "conformance data is not installed in " + folder + "; see 'Conformance data' in docs/testing.md";
+        return Stream.of(DynamicTest.dynamicTest(suite, () -> abort(reason)));
     }
 
     @TestFactory
