@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The programs open the two clusters that release 0.4.0 wrote. The archive's `README.txt` describes them.
 final class Release040ArchiveIT extends ArchivedMembers {
-    private static final String FIRST_TIMELINE = "41d3c648fac853c3";
+    private static final String FIRST_TIMELINE = "2423939eed9b92a7";
 
     private Path data;
     private JsonNode expected;
