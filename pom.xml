@@ -27,7 +27,9 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
     <top.dir>${maven.multiModuleProjectDirectory}</top.dir>
-    <dist.dir>${top.dir}/target/dist</dist.dir>
+    <!-- the directory of each module's classes, jars and test reports -->
+    <output.dir>target</output.dir>
+    <dist.dir>${top.dir}/${output.dir}/dist</dist.dir>
     <!-- etcd-io/raft's public test data; if the directory does not exist, the tests use what .ci/install-tools has fetched -->
     <conformance.dir>${top.dir}/../shared/conformance/etcd-raft</conformance.dir>
     <!-- builds of earlier releases, made by .ci/build-release; tests that need one are skipped if it does not exist -->
@@ -46,13 +48,19 @@
     </test.timeouts>
     <!-- Ends a JVM of the tests. JUnit's timeouts cover neither dynamic tests nor code that ignores interrupts. -->
     <test.jvmSeconds>3600</test.jvmSeconds>
+    <!-- Unit tests log the errors that they provoke, so their output goes to files beside their reports. -->
+    <test.quiet>true</test.quiet>
     <skip.aot>false</skip.aot>
+    <jmh.proc>none</jmh.proc>
+    <maven.test.skip>false</maven.test.skip>
     <!-- The phase of the steps that write target/packages. The profiles 'packages', 'full' and 'campaign' turn them on. -->
     <packages.phase>none</packages.phase>
+    <count-tests.phase>post-integration-test</count-tests.phase>
 
     <!-- The default tier; the profile 'full' changes these. Short tests end before the optimizing JIT compiler pays off. -->
     <test.full>false</test.full>
     <test.excludedTags>full</test.excludedTags>
+    <it.excludedTags>!smoke</it.excludedTags>
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <difference.operations>2000</difference.operations>
 
@@ -151,11 +159,16 @@
   </dependencies>
 
   <build>
+    <outputDirectory>${project.basedir}/${output.dir}/classes</outputDirectory>
+    <testOutputDirectory>${project.basedir}/${output.dir}/test-classes</testOutputDirectory>
     <pluginManagement>
       <plugins>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.4.1</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version>
+          <configuration><outputDirectory>${output.dir}</outputDirectory></configuration>
+        </plugin>
         <plugin>
           <!-- copies the jars that the manifests of raftd and raftctl refer to -->
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version>
@@ -165,7 +178,7 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <overWriteReleases>true</overWriteReleases>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
+              <outputDirectory>${output.dir}/lib</outputDirectory>
             </configuration>
           </execution></executions>
         </plugin>
@@ -188,21 +201,19 @@
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
           <configuration>
             <fork>true</fork>
-            <showWarnings>true</showWarnings>
-            <failOnWarning>true</failOnWarning>
+            <proc>none</proc>
             <parameters>true</parameters>
             <compilerArgs>
-              <!-- Disabled warnings: processing, because no annotation processor handles our annotations; classfile, because libraries use
-                   optional annotations; path, because raftd.jar's manifest refers to jars that are next to it only in the distribution -->
-              <arg>-Xlint:all,-processing,-classfile,-path</arg>
               <!-- javac ends before its optimizing JIT compiler pays off. The same holds for Maven (.mvn/jvm.config). -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
+              <!-- javac would start with a heap of 8 MiB. -->
+              <arg>-J-Xms256m</arg>
             </compilerArgs>
           </configuration>
           <executions>
-            <!-- JMH's annotation processor generates the code that runs the benchmarks -->
-            <execution><id>default-testCompile</id><configuration><proc>full</proc></configuration></execution>
+            <!-- JMH's annotation processor generates the code that runs the benchmarks; the profiles 'bench' and 'lint' turn it on -->
+            <execution><id>default-testCompile</id><configuration><proc>${jmh.proc}</proc></configuration></execution>
           </executions>
         </plugin>
         <plugin>
@@ -215,6 +226,8 @@
             <excludedEnvironmentVariables>${test.clientVariables}</excludedEnvironmentVariables>
             <excludedGroups>${test.excludedTags}</excludedGroups>
             <forkCount>1C</forkCount>
+            <redirectTestOutputToFile>${test.quiet}</redirectTestOutputToFile>
+            <reportsDirectory>${output.dir}/surefire-reports</reportsDirectory>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <conformance.dir>${conformance.dir}</conformance.dir>
@@ -234,15 +247,17 @@
             <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
             <environmentVariables><PATH>${test.path}</PATH></environmentVariables>
             <excludedEnvironmentVariables>${test.clientVariables}</excludedEnvironmentVariables>
+            <reportsDirectory>${output.dir}/failsafe-reports</reportsDirectory>
+            <summaryFile>${output.dir}/failsafe-reports/failsafe-summary.xml</summaryFile>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <campaign.seconds>${campaign.seconds}</campaign.seconds>
               <campaign.seed>${campaign.seed}</campaign.seed>
               <diagnosis>${diagnosis}</diagnosis>
               <difference.operations>${difference.operations}</difference.operations>
-              <conformance.dir>${conformance.dir}</conformance.dir>
               <full>${test.full}</full>
               <raftd.dist>${dist.dir}</raftd.dist>
+              <skip.aot>${skip.aot}</skip.aot>
               <releases.dir>${releases.dir}</releases.dir>
               <slf4j.internal.verbosity>ERROR</slf4j.internal.verbosity>
               <top.dir>${top.dir}</top.dir>
@@ -252,7 +267,7 @@
             <execution>
               <id>alone</id><goals><goal>integration-test</goal></goals>
               <configuration>
-                <excludedGroups>!alone | ${test.excludedTags}</excludedGroups>
+                <excludedGroups>!alone | ${it.excludedTags}</excludedGroups>
                 <!-- A class may have tests in both executions. -->
                 <reportNameSuffix>alone</reportNameSuffix>
               </configuration>
@@ -260,7 +275,7 @@
             <execution>
               <!-- These tests wait for timeouts half of the time, so two of them run at once. 'verify' checks both executions. -->
               <id>side-by-side</id><goals><goal>integration-test</goal><goal>verify</goal></goals>
-              <configuration><forkCount>2</forkCount><excludedGroups>alone | ${test.excludedTags}</excludedGroups></configuration>
+              <configuration><forkCount>2</forkCount><excludedGroups>alone | ${it.excludedTags}</excludedGroups></configuration>
             </execution>
           </executions>
         </plugin>
@@ -354,7 +369,44 @@
             <endWithNewline/>
           </java>
         </configuration>
-        <executions><execution><id>format</id><phase>validate</phase><goals><goal>check</goal></goals></execution></executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution><id>lib</id><phase>none</phase><inherited>false</inherited></execution>
+          <execution>
+            <!-- Assemble.java compiles picocli again, so that the programs start faster -->
+            <id>sources</id><phase>prepare-package</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <artifactItems><artifactItem>
+                <groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version><classifier>sources</classifier>
+              </artifactItem></artifactItems>
+              <outputDirectory>${top.dir}/target/sources</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Links the runtime on the processor that javac leaves idle. If that fails, raftctl's step 'assemble' reports why. -->
+            <id>prepare-distribution</id><phase>package</phase><inherited>false</inherited>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <async>true</async>
+              <executable>java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>${top.dir}/raftctl/src/dist/Assemble.java</argument>
+                <argument>${top.dir}</argument>
+                <argument>${dist.dir}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
@@ -366,16 +418,56 @@
       <properties><conformance.dir>${env.CONFORMANCE_DIR}</conformance.dir></properties>
     </profile>
     <profile>
-      <!-- A build without tests also skips the checks of the sources, which would double its time. -->
-      <id>no-checks</id>
-      <activation><property><name>skipTests</name></property></activation>
-      <properties><spotless.check.skip>true</spotless.check.skip></properties>
+      <!-- The output of a program is visible with -q, unlike Maven's own. -->
+      <id>progress</id>
+      <activation><file><exists>src/main/java</exists></file></activation>
+      <build><plugins><plugin>
+        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>announce-compile</id><phase>initialize</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration><executable>echo</executable><commandlineArgs>Building ${project.artifactId}</commandlineArgs></configuration>
+          </execution>
+          <execution>
+            <id>announce-tests</id><phase>generate-test-sources</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <executable>echo</executable><commandlineArgs>Testing ${project.artifactId}</commandlineArgs>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin></plugins></build>
     </profile>
     <profile>
-      <!-- Error Prone checks all Java files except those in .mvn/lint/exempt.txt. NullAway checks the same files, but no tests. -->
-      <id>lint</id>
-      <activation><property><name>!skipTests</name></property></activation>
+      <!-- -DskipTests also skips the compilation of the tests. -->
+      <id>no-checks</id>
+      <activation><property><name>skipTests</name><value>true</value></property></activation>
+      <properties><maven.test.skip>true</maven.test.skip></properties>
+    </profile>
+    <profile>
+      <!-- Only for .ci/quick, which prepares target/quick: compiles the classes that are missing there, and one test. -->
+      <id>quick</id>
       <properties>
+        <output.dir>target/quick</output.dir>
+        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+        <count-tests.phase>none</count-tests.phase>
+        <enforcer.skip>true</enforcer.skip>
+        <skip.aot>true</skip.aot>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+      <build><plugins><plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+        <configuration><testIncludes><testInclude>**/${quick.test}.java</testInclude></testIncludes></configuration>
+      </plugin></plugins></build>
+    </profile>
+    <profile>
+      <!-- .ci/lint uses this. It checks the format, and javac's warnings. Error Prone checks all Java files except those in
+           .mvn/lint/exempt.txt. NullAway checks the same files, but no tests. -->
+      <id>lint</id>
+      <properties>
+        <jmh.proc>full</jmh.proc>
         <!-- These checks ask for Error Prone's annotations or for Guava, which would become dependencies of the library. -->
         <errorprone.dependent>-Xep:AnnotateFormatMethod:OFF -Xep:DoNotCallSuggester:OFF -Xep:ImmutableEnumChecker:OFF -Xep:InlineMeSuggester:OFF -Xep:StringSplitter:OFF</errorprone.dependent>
         <!-- Every write to a Netty channel returns a future, a comment may describe only a parameter, and single-file programs have no package. -->
@@ -387,13 +479,26 @@
         <nullaway>-Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=${nullaway.injected}</nullaway>
       </properties>
       <dependencies>
-        <!-- No code uses this. It changes the class path, so that Maven compiles and checks the classes of a build without tests again. -->
+        <!-- No code uses this. It changes the class path, so that Maven compiles and checks the classes of another build again. -->
         <dependency>
           <groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version><scope>provided</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
       </dependencies>
       <build><plugins>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId>
+          <executions><execution><id>format</id><phase>validate</phase><goals><goal>check</goal></goals></execution></executions>
+        </plugin>
+        <plugin>
+          <!-- Programs that the build runs from their source are also compiled with the tests, so that Error Prone checks them. -->
+          <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.6.1</version>
+          <executions><execution>
+            <id>build-programs</id>
+            <goals><goal>add-test-source</goal></goals>
+            <configuration><sources><source>src/build/java</source><source>src/dist</source></sources></configuration>
+          </execution></executions>
+        </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
           <executions><execution>
@@ -410,7 +515,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
           <configuration>
+            <showWarnings>true</showWarnings>
+            <failOnWarning>true</failOnWarning>
             <compilerArgs combine.children="append">
+              <!-- Disabled warnings: processing, because no annotation processor handles our annotations; classfile, because libraries use
+                   optional annotations; path, because raftd.jar's manifest refers to jars that are next to it only in the distribution -->
+              <arg>-Xlint:all,-processing,-classfile,-path</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
@@ -432,7 +542,6 @@
             <execution>
               <id>default-compile</id>
               <configuration>
-                <proc>none</proc>
                 <compilerArgs combine.children="append"><arg>${errorprone} ${nullaway}</arg></compilerArgs>
                 <annotationProcessorPaths combine.children="append">
                   <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
@@ -453,19 +562,6 @@
       </plugins></build>
     </profile>
     <profile>
-      <!-- Programs that the build runs from their source are also compiled with the tests, so that Error Prone checks them. -->
-      <id>lint-build-programs</id>
-      <activation><property><name>!skipTests</name></property><file><exists>src/build/java</exists></file></activation>
-      <build><plugins><plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.6.1</version>
-        <executions><execution>
-          <id>build-programs</id>
-          <goals><goal>add-test-source</goal></goals>
-          <configuration><sources><source>src/build/java</source></sources></configuration>
-        </execution></executions>
-      </plugin></plugins></build>
-    </profile>
-    <profile>
       <!-- writes the tarball, the Debian package, the image, the chart, the library's jars and the SBOM to target/packages -->
       <id>packages</id>
       <properties><packages.phase>package</packages.phase></properties>
@@ -476,16 +572,26 @@
       <properties>
         <test.full>true</test.full>
         <test.excludedTags>nothing</test.excludedTags>
+        <it.excludedTags>nothing</it.excludedTags>
         <test.jit/>
         <packages.phase>package</packages.phase>
         <difference.operations>20000</difference.operations>
       </properties>
     </profile>
     <profile>
-      <!-- Tests that -Dtest names run whatever their tags are. -->
+      <!-- With 'full': the tests of .ci/run that the default tier omits, and the random tests again. -->
+      <id>gate</id>
+      <properties>
+        <test.excludedTags>!(gate | random)</test.excludedTags>
+        <it.excludedTags>(!(gate | random) &amp; (full | smoke))</it.excludedTags>
+        <packages.phase>none</packages.phase>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Tests that -Dtest names run whatever their tags are, and show their output. -->
       <id>named-tests</id>
       <activation><property><name>test</name></property></activation>
-      <properties><test.excludedTags>nothing</test.excludedTags></properties>
+      <properties><test.excludedTags>nothing</test.excludedTags><test.quiet>false</test.quiet></properties>
     </profile>
     <profile>
       <!-- The same for -Dit.test, which also omits the unit tests. -->
@@ -493,6 +599,7 @@
       <activation><property><name>it.test</name></property></activation>
       <properties>
         <test.excludedTags>nothing</test.excludedTags>
+        <it.excludedTags>nothing</it.excludedTags>
         <test.jvmSeconds>86400</test.jvmSeconds>
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
@@ -504,6 +611,7 @@
       <properties>
         <test.full>true</test.full>
         <test.excludedTags>nothing</test.excludedTags>
+        <it.excludedTags>nothing</it.excludedTags>
         <test.jit/>
         <packages.phase>package</packages.phase>
         <difference.operations>20000</difference.operations>
@@ -521,6 +629,7 @@
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <test.jvmSeconds>14400</test.jvmSeconds>
+        <it.excludedTags>nothing</it.excludedTags>
         <it.test>DiagnosisRate</it.test>
       </properties>
     </profile>

@@ -23,7 +23,6 @@
     <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>${japicmp.version}</version><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
-    <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId></dependency>
   </dependencies>
 
   <build>
@@ -35,6 +34,7 @@
           <id>oracle</id>
           <goals><goal>generate-test</goal></goals>
           <configuration>
+            <skip>${maven.test.skip}</skip>
             <protocVersion>${protobuf.version}</protocVersion>
             <cleanOutputDirectories>true</cleanOutputDirectories>
             <sourceDirectories><sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory></sourceDirectories>
@@ -84,7 +84,8 @@
       <!-- mvn -q -DskipTests test -pl common -Dbench.common=REGEX runs the JMH benchmarks whose names match -->
       <id>bench</id>
       <activation><property><name>bench.common</name></property></activation>
-      <properties><bench>${bench.common}</bench></properties>
+      <properties><bench>${bench.common}</bench><maven.test.skip>false</maven.test.skip><jmh.proc>full</jmh.proc></properties>
+      <dependencies><dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId></dependency></dependencies>
       <build><plugins><plugin>
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
         <executions><execution><id>bench</id><phase>test</phase></execution></executions>

@@ -63,20 +63,6 @@
         </manifest></archive></configuration>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
-        <executions><execution>
-          <!-- Assemble.java compiles picocli again, so that the programs start faster -->
-          <id>sources</id><phase>prepare-package</phase>
-          <goals><goal>copy</goal></goals>
-          <configuration>
-            <artifactItems><artifactItem>
-              <groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version><classifier>sources</classifier>
-            </artifactItem></artifactItems>
-            <outputDirectory>${project.build.directory}/sources</outputDirectory>
-          </configuration>
-        </execution></executions>
-      </plugin>
-      <plugin>
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
         <executions><execution>
           <id>assemble</id><phase>package</phase>
@@ -85,10 +71,12 @@
             <executable>java</executable>
             <arguments>
               <argument>-XX:TieredStopAtLevel=1</argument>
+              <argument>-XX:+UseSerialGC</argument>
               <argument>${project.basedir}/src/dist/Assemble.java</argument>
               <argument>${top.dir}</argument>
               <argument>${dist.dir}</argument>
               <argument>${skip.aot}</argument>
+              <argument>${output.dir}</argument>
             </arguments>
           </configuration>
         </execution><execution>
@@ -106,6 +94,17 @@
               <argument>${project.version}</argument>
               <argument>${project.build.outputTimestamp}</argument>
             </arguments>
+          </configuration>
+        </execution><execution>
+          <id>count-tests</id><phase>${count-tests.phase}</phase>
+          <goals><goal>exec</goal></goals>
+          <configuration>
+            <skip>${maven.test.skip}</skip>
+            <executable>bash</executable>
+            <workingDirectory>${top.dir}</workingDirectory>
+            <commandlineArgs>.ci/summarize --line --since ${maven.build.timestamp}</commandlineArgs>
+            <!-- Failsafe judges the results. -->
+            <successCodes><successCode>0</successCode><successCode>1</successCode></successCodes>
           </configuration>
         </execution></executions>
       </plugin>

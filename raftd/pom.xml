@@ -34,7 +34,6 @@
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
-    <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId></dependency>
   </dependencies>
 
   <build>
@@ -79,7 +78,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId></plugin>
     </plugins>
   </build>
 
@@ -88,7 +86,8 @@
       <!-- mvn -q -DskipTests test -pl raftd -am -Dbench.raftd=REGEX runs the JMH benchmarks whose names match -->
       <id>bench</id>
       <activation><property><name>bench.raftd</name></property></activation>
-      <properties><bench>${bench.raftd}</bench></properties>
+      <properties><bench>${bench.raftd}</bench><maven.test.skip>false</maven.test.skip><jmh.proc>full</jmh.proc></properties>
+      <dependencies><dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId></dependency></dependencies>
       <build><plugins><plugin>
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
         <executions><execution><id>bench</id><phase>test</phase></execution></executions>

@@ -1,32 +1,30 @@
 import java.io.IOException;
-import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Assembles the self-contained distribution; the build runs it with the JDK that compiled the programs:
 ///
-///     java Assemble.java TOP DIST SKIP_AOT
+///     java Assemble.java TOP DIST SKIP_AOT OUTPUT    OUTPUT is the directory in each module that has its jars
+///     java Assemble.java TOP DIST                    only the parts that need none of our jars, while Maven compiles
 ///
 ///     DIST/bin/raftd, raftctl        launchers
 ///         /lib/*.jar                 the jars of both programs; each program's manifest lists its own
@@ -51,28 +49,6 @@ final class Assemble {
     /// Otherwise picocli looks for classes of Groovy and JDBC, and the search for a missing class opens every jar.
     private static final String PICOCLI = "-Dpicocli.disable.closures=true '-Dpicocli.converters.excludes=java.sql.*'";
     private static final List<String> OWN = List.of("common", "raftd", "raftd-sim", "raftctl");
-    private static final int START_SECONDS_MAX = 60;
-    private static final int TRAINING_SECONDS_MAX = 120;
-    private static final String TRAINING_COMMANDS = """
-            version
-            put training-key value
-            get training-key
-            get training-key -o json
-            ls training
-            status
-            members
-            log
-            ready
-            del training-key
-            """;
-    /// The load on member 1, as a follower and then as the leader. It is not part of raftctl's training, because the JVM loads every class
-    /// of its cache at each start.
-    private static final List<String> TRAINING_LOAD = List.of("transfer 2", "bench put --grpc --clients 32 --warmup 1ms --duration 2s",
-            "transfer 1", "endpoint status", "bench get --clients 8 --warmup 1ms --duration 1s",
-            "bench get --grpc --clients 32 --warmup 1ms --duration 2s", "bench put --grpc --clients 64 --warmup 1ms --duration 4s");
-    private static final int TRAINING_MEMBERS = 3;
-    /// For the programs that only take part in the training; the optimizing compiler would take the processor from the trained one.
-    private static final String UNTRAINED = "-XX:TieredStopAtLevel=1";
 
     private final Path top;
     private final Path dist;
@@ -89,13 +65,28 @@ final class Assemble {
     private record Program(String name, SortedMap<String, Path> jars, String cache) {}
 
     public static void main(String[] args) throws IOException, InterruptedException {
-        new Assemble(Path.of(args[0]), Path.of(args[1])).run(Boolean.parseBoolean(args[2]));
+        var assemble = new Assemble(Path.of(args[0]), Path.of(args[1]));
+        var lock = Files.createDirectories(assemble.top.resolve("target")).resolve("assemble.lock");
+        // The second run waits for the first one, and does whatever that has not finished.
+        try (var channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            channel.lock();
+            assemble.prepare();
+            if (args.length > 2) {
+                assemble.run(Boolean.parseBoolean(args[2]), args[3]);
+            }
+        }
     }
 
-    private void run(boolean skipAot) throws IOException, InterruptedException {
+    private void prepare() throws IOException {
         runtime();
-        var raftd = program("raftd");
-        var raftctl = program("raftctl");
+        for (var sources : list(top.resolve("target/sources"))) {
+            recompiled(Path.of(sources.getFileName().toString().replace("-sources.jar", ".jar")));
+        }
+    }
+
+    private void run(boolean skipAot, String output) throws IOException, InterruptedException {
+        var raftd = program("raftd", output);
+        var raftctl = program("raftctl", output);
         libraries(raftd, raftctl);
         nativeLibraries(raftd);
         var commit = commit();
@@ -106,6 +97,7 @@ final class Assemble {
         if (!skipAot && Stream.of(raftd, raftctl).anyMatch(program -> !Files.exists(lib.resolve(program.cache)))) {
             train(raftd, raftctl);
         }
+        System.out.println("The programs are in " + dist.resolve("bin"));
     }
 
     /// Links the runtime, unless the existing one was linked from the same JDK with the same options. Its file `linked-by` records both.
@@ -116,6 +108,7 @@ final class Assemble {
         if (Files.exists(stamp) && Files.readString(stamp).equals(wanted)) {
             return;
         }
+        System.out.println("Linking the Java runtime");
         delete(runtime);
         Files.createDirectories(dist);
         var arguments = new ArrayList<>(List.of(JLINK));
@@ -145,8 +138,8 @@ final class Assemble {
         return Files.readString(Path.of(System.getProperty("java.home"), "release")) + String.join(" ", JLINK) + " " + PROVIDERS + "\n";
     }
 
-    private Program program(String name) throws IOException {
-        var target = top.resolve(name).resolve("target");
+    private Program program(String name, String output) throws IOException {
+        var target = top.resolve(name).resolve(output);
         var jar = target.resolve(name + ".jar");
         var jars = new TreeMap<String, Path>();
         jars.put(name + ".jar", jar);
@@ -160,11 +153,11 @@ final class Assemble {
     /// These include all classes of the published picocli, which are most of the classes that raftctl loads.
     private Path recompiled(Path jar) throws IOException {
         var name = jar.getFileName().toString();
-        var sources = top.resolve("raftctl/target/sources").resolve(name.replace(".jar", "-sources.jar"));
+        var sources = top.resolve("target/sources").resolve(name.replace(".jar", "-sources.jar"));
         if (!Files.exists(sources)) {
             return jar;
         }
-        var work = top.resolve("raftctl/target/recompiled").resolve(hash(new TreeMap<>(Map.of(name, sources))));
+        var work = top.resolve("target/recompiled").resolve(hash(new TreeMap<>(Map.of(name, sources))));
         var result = work.resolve(name);
         if (!Files.exists(result)) {
             compile(sources, work, result);
@@ -341,103 +334,23 @@ final class Assemble {
         }
     }
 
-    /// Runs raftctl commands on a cluster. Its first member and raftctl write their AOT cache when they exit. Without a cache, a program
-    /// only starts more slowly, so failed training prints a line but does not fail the build.
-    private void train(Program raftd, Program raftctl) throws IOException, InterruptedException {
-        // the launchers would use the old caches
-        Files.deleteIfExists(lib.resolve(raftd.cache));
-        Files.deleteIfExists(lib.resolve(raftctl.cache));
+    private void train(Program... programs) throws IOException, InterruptedException {
+        System.out.println("Training the start-up caches on a local cluster");
+        for (var program : programs) {
+            Files.deleteIfExists(lib.resolve(program.cache)); // the launcher would use it
+        }
         var work = Files.createTempDirectory("raftd-training");
-        var urls = freeUrls(2 * TRAINING_MEMBERS);
-        var peers = IntStream.range(0, TRAINING_MEMBERS).mapToObj(i -> (i + 1) + "=" + urls.get(TRAINING_MEMBERS + i)).toList();
-        var members = new ArrayList<Process>();
-        try {
-            for (int i = 0; i < TRAINING_MEMBERS; i++) {
-                members.add(start(raftd, i == 0 ? log(raftd, work) : work.resolve(i + ".log"), i == 0 ? trained(raftd, work) : UNTRAINED,
-                        "start --id " + (i + 1) + " --peers " + String.join(",", peers) + " --listen-client " + urls.get(i)));
+        try (var training = new Training(dist.resolve("bin"), work)) {
+            training.run();
+            for (var program : programs) {
+                if (Files.exists(training.cache(program.name))) {
+                    replace(training.cache(program.name), lib.resolve(program.cache));
+                } else {
+                    System.out.println(program.name + " has no AOT cache; the next build trains it again");
+                }
             }
-            awaitServing(members.getFirst(), log(raftd, work));
-            var shell = start(raftctl, log(raftctl, work), trained(raftctl, work),
-                    "-e " + String.join(",", urls.subList(0, TRAINING_MEMBERS)));
-            try (var commands = shell.outputWriter()) {
-                commands.write(TRAINING_COMMANDS);
-            }
-            keepCache(raftctl, shell, work);
-            for (var command : TRAINING_LOAD) {
-                awaitExit(start(raftctl, work.resolve("load.log"), UNTRAINED, "-e " + urls.getFirst() + " " + command));
-            }
-            members.forEach(Process::destroy);
-            keepCache(raftd, members.getFirst(), work);
         } finally {
-            for (var member : members) {
-                member.destroyForcibly().waitFor();
-            }
             delete(work);
-        }
-    }
-
-    /// The JVM option with which a program writes its AOT cache at exit.
-    private static String trained(Program program, Path work) {
-        return "-XX:AOTCacheOutput=" + work.resolve(program.cache);
-    }
-
-    /// Starts a program in the directory of its log.
-    private Process start(Program program, Path log, String javaOptions, String arguments) throws IOException {
-        var command = new ArrayList<>(List.of(dist.resolve("bin").resolve(program.name).toString()));
-        command.addAll(Arrays.asList(arguments.split(" ")));
-        var builder = new ProcessBuilder(command).directory(log.getParent().toFile()).redirectErrorStream(true)
-                .redirectOutput(log.toFile());
-        // the builder's variables may name the data, a user or certificates of another cluster
-        builder.environment().keySet().removeIf(name -> name.matches("(RAFTD|RAFTCTL|ETCDCTL)_.*"));
-        builder.environment().put(program.name.toUpperCase(Locale.ROOT) + "_JAVA_OPTS", javaOptions);
-        return builder.start();
-    }
-
-    private static Path log(Program program, Path work) {
-        return work.resolve(program.name + ".log");
-    }
-
-    /// Also returns if the daemon does not start, because raftctl can be trained without it.
-    private static void awaitServing(Process daemon, Path log) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS_MAX);
-        while (!Files.readString(log).contains("ready to serve client requests") && System.nanoTime() < deadline) {
-            if (daemon.waitFor(50, TimeUnit.MILLISECONDS)) {
-                return;
-            }
-        }
-    }
-
-    private static void awaitExit(Process process) throws InterruptedException {
-        if (!process.waitFor(TRAINING_SECONDS_MAX, TimeUnit.SECONDS)) {
-            process.destroyForcibly().waitFor();
-        }
-    }
-
-    private void keepCache(Program program, Process process, Path work) throws IOException, InterruptedException {
-        awaitExit(process);
-        var written = work.resolve(program.cache);
-        if (Files.exists(written)) {
-            replace(written, lib.resolve(program.cache));
-        }
-        if (process.exitValue() != 0 || !Files.exists(written)) {
-            System.out.printf("%s may start slower: its AOT training ended with status %d: %s%n", program.name, process.exitValue(),
-                    lastLine(log(program, work)));
-        }
-    }
-
-    private static String lastLine(Path log) throws IOException {
-        try (var lines = Files.lines(log)) {
-            return lines.filter(line -> !line.contains(".aot")).reduce("it printed nothing", (_, line) -> line);
-        }
-    }
-
-    /// Keeps each port open until all are chosen, so that they differ.
-    private static List<String> freeUrls(int count) throws IOException {
-        if (count == 0) {
-            return List.of();
-        }
-        try (var socket = new ServerSocket(0)) {
-            return Stream.concat(Stream.of("http://127.0.0.1:" + socket.getLocalPort()), freeUrls(count - 1).stream()).toList();
         }
     }
 

@@ -14,6 +14,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.elements.ClassesShouldConjunction;
@@ -38,6 +39,8 @@ import org.slf4j.Logger;
 
 /// Defines which packages may use which. A new dependency is a design decision: describe it in ARCHITECTURE.md, with the reason.
 @AnalyzeClasses(packages = "dev.raftd", importOptions = DoNotIncludeTests.class)
+@ArchTag("full")
+@ArchTag("gate")
 final class ArchitectureTest {
     private static final String CORE = "dev.raftd.raft";
     private static final String SERVER = "dev.raftd.server";

@@ -24,6 +24,7 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,8 @@ final class BracesTest {
     private static final Path TOP = Path.of(System.getProperty("top.dir"));
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void allSourcesHaveBraces() throws IOException {
         for (String module : List.of("common", "raftd", "raftctl")) {
             assertThat(linesWithoutBraces(TOP.resolve(module).resolve("src"))).isEmpty();

@@ -122,8 +122,8 @@ final class DocsTest {
 
     @Test
     void continuousIntegrationRunsTheReadmesTestCommand() throws IOException {
-        assertThat(Files.readString(TOP.resolve("README.md"))).contains("mvn -B verify");
-        assertThat(Files.readString(TOP.resolve(".ci/run"))).contains("mvn -B verify");
+        assertThat(Files.readString(TOP.resolve("README.md"))).contains("mvn -q verify");
+        assertThat(Files.readString(TOP.resolve(".ci/run"))).contains("mvn -q verify");
     }
 
     private static SortedSet<String> packages() throws IOException {

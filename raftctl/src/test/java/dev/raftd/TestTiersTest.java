@@ -60,6 +60,8 @@ final class TestTiersTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void everyTestBelongsToAScriptAndEveryPartHasATest() {
         List<TestCase> tests = Stream.of("common", "raftd", "raftctl").flatMap(module -> tests(module).stream()).toList();
         assertThat(tests).filteredOn(test -> !test.isRun())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +17,8 @@ class ReleasedProgramsTest {
 
     @ParameterizedTest
     @CsvSource({"77fb2349,Core,-nowarn", "77fb2349,Results,-nowarn", "cf918151,Patterns,-Werror"})
+    @Tag("full")
+    @Tag("gate")
     void sourceCompilesAndRuns(String commit, String name, String warnings) throws IOException, InterruptedException {
         Program program = Program.compile(Libraries.resource(commit, name + ".java"), Libraries.current(), classes, "-deprecation",
                 warnings);

@@ -32,6 +32,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -100,6 +101,8 @@ final class S3TargetTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 100, PART_BYTES, TWO_PARTS, 2 * PART_BYTES})
+    @Tag("full")
+    @Tag("gate")
     void documentedPolicyAllowsEveryOperationAndNoFileIsReplaced(int sizeBytes) throws IOException {
         target = s3.target("paris/a b+c/%ü=&<*~");
         assertThat(create(sizeBytes)).isTrue();

@@ -12,6 +12,7 @@ import dev.raftd.ctl.client.RequestException.RequestFailure;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A write to a forwarding copy is sent again without its id only if it cannot have been applied.
@@ -73,6 +74,8 @@ class ForwardedWriteTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void anAttemptThatNeverEndsPreventsIt() {
         timeout = Duration.ofSeconds(3);
         one.stall(PUT);
@@ -82,6 +85,8 @@ class ForwardedWriteTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void aSlowAttemptIsAwaited() throws RequestException {
         timeout = Duration.ofSeconds(8);
         one.refuseAfter(PUT, Duration.ofSeconds(5), ErrorCode.NO_LEADER);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -108,6 +109,8 @@ class DevTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void reusesThePortsOfAnExistingDataDirectory() throws IOException {
         installFakeRaftd();
         String dir = data.resolve("d").toString();

@@ -15,6 +15,7 @@ import dev.raftd.ctl.command.Ctl.Run;
 import java.util.List;
 import mockwebserver3.RecordedRequest;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FollowSourceCommandTest {
@@ -162,6 +163,8 @@ class FollowSourceCommandTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void aPromotionThatTheStatusDoesNotShowStaysUnknown() {
         standby();
         one.on("POST " + PROMOTE + "?dryRun=true", new RevisionResponse(7)).refuse("POST " + PROMOTE, ErrorCode.TIMEOUT, Outcome.UNKNOWN);

@@ -15,6 +15,7 @@ import dev.raftd.ctl.command.Ctl.Run;
 import java.util.List;
 import mockwebserver3.RecordedRequest;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `follow forward`, `switch` and `finish`. The member gives its answers in order, and repeats the last one.
@@ -128,6 +129,8 @@ class FollowSwitchCommandTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void aFenceThatIsNotClearedEndsTheWait() {
         reports(FollowStatus.FORWARDING, null);
         reports(FollowStatus.FORWARDING, step(60, SwitchStatus.UNDOING, "too slow; repeat"), true, "no answer");
@@ -138,6 +141,8 @@ class FollowSwitchCommandTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void aPauseWithoutALeaderHasAnUnknownResult() {
         reports(FollowStatus.FORWARDING, null);
         reports(FollowStatus.SWITCHING, step(60, SwitchStatus.PAUSING, "all equal"), false, null);

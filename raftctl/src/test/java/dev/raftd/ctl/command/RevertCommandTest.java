@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import mockwebserver3.MockResponse;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -120,6 +121,8 @@ final class RevertCommandTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void anEstimateServesIfTheArchiveHangs() {
         String progress = FakeMember.json(ArchiveFrame.of(new ArchiveProgress("starting", 0, 0))) + "\n";
         member.on(ARCHIVE, new MockResponse.Builder().setHeader("Content-Type", Paths.NDJSON).body(progress.repeat(10_000))

@@ -42,6 +42,7 @@ import org.jline.terminal.impl.DumbTerminal;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -287,6 +288,8 @@ class ShellTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"why --follow", "watch-health"})
+    @Tag("full")
+    @Tag("gate")
     void followedDiagnosisPrintsChangesUntilCtrlC(String command) throws IOException {
         member.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, member.url(), true)));
         member.refuse("GET /v1/why?index=0", ErrorCode.NOT_FOUND, null);

@@ -10,6 +10,7 @@ import dev.raftd.ctl.client.Samples;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,6 +24,8 @@ class ClusterLookupTest {
 
     @Test
     @Timeout(300)
+    @Tag("full")
+    @Tag("gate")
     void promptDoesNotWaitForASilentMember() {
         try (FakeMember member = new FakeMember(); MemberConnections transport = new MemberConnections()) {
             member.stall("GET /v1/status");

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jline.utils.AttributedString;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -93,6 +94,8 @@ class PainterTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void fillsScreensOfAnySize() {
         List<Mode> modes = List.of(new Mode.Overview(), new Mode.Details(1, 0), new Mode.Details(3, 7), new Mode.Help(99),
                 new Mode.Choose(1, List.of(2L, 3L), 0), new Mode.Confirm(1, 2), new Mode.Usage(TopView.CLIENTS, 99));

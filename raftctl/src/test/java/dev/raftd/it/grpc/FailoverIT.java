@@ -82,6 +82,7 @@ final class FailoverIT {
     }
 
     @Test
+    @Tag("smoke")
     void theSurvivorsReplaceAKilledLeaderWithoutAnElectionTimeout() throws Exception {
         start(Dist.HOME, EAGER);
         start(Dist.HOME, PATIENT);

@@ -4,7 +4,7 @@
 ///                                    │    └───> EtcdClient ──> etcd
 ///                                    └ the first step whose responses differ ──> Shrinking ──> a short sequence that still differs
 ///
-/// `mvn verify -Ddifference.seed=7 -Ddifference.operations=1000000` runs more and different requests.
+/// `mvn verify -Dit.test=DifferenceIT -Ddifference.seed=7 -Ddifference.operations=1000000` runs more and different requests.
 @NullMarked
 package dev.raftd.it.grpc;
 

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class AccountsTest {
@@ -78,6 +79,8 @@ final class AccountsTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void millionClientsAndKeysKeepTheRowsFewAndTheErrorKnown() {
         Random random = new Random(1);
         Map<ClientId, Long> weights = new HashMap<>();

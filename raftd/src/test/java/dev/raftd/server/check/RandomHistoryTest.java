@@ -45,6 +45,8 @@ class RandomHistoryTest {
 
     /// The stale read overlaps no other operation on its key.
     @Test
+    @Tag("full")
+    @Tag("gate")
     void aStaleReadAmongManyOperationsIsFound() {
         for (int seed = 0; seed < 100; seed++) {
             HistoryBuilder built = RandomHistory.generate(seed, new Workload(1, 5, 300, 0));

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,6 +108,8 @@ final class AuthOptionsTest {
     @ParameterizedTest
     @CsvSource({"RS256,rsa", "RS384,rsa", "RS512,rsa", "PS256,rsa", "PS384,rsa", "PS512,rsa", "ES256,p256", "ES384,p384", "ES512,p521",
             "EdDSA,ed"})
+    @Tag("full")
+    @Tag("gate")
     void aPrivateKeyInEitherEncodingSignsWhatItsPublicKeyVerifies(String method, String key) throws Exception {
         Jwt verifier = (Jwt) tokens("jwt,sign-method=" + method + ",pub-key=" + key + ".pub");
         assertThat(verifier.canSign()).isFalse();

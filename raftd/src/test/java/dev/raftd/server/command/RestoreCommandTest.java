@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -148,6 +149,8 @@ final class RestoreCommandTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void theChartRefusesAVolumeWithoutRoomForAnotherCopy() {
         for (int restore = 0; restore < 8; restore++) {
             succeed(chartStep("CHECK", "r" + restore));
@@ -367,6 +370,8 @@ final class RestoreCommandTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void everyCommandRefusesDataOfEtcdAndChangesNothing() throws IOException {
         write("db/member/snap/db", database);
         write("log/member/wal/" + ETCD_WAL, new byte[8]);

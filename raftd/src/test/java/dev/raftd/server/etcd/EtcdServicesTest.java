@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,8 @@ final class EtcdServicesTest {
     // transactions
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void aTransactionMayReadItsOwnLargePutManyTimes() throws InterruptedException {
         ByteString key = ByteString.copyFromUtf8("large/a");
         EtcdApi.TxnRequest.Builder request = EtcdApi.TxnRequest.newBuilder().addSuccess(EtcdApi.RequestOp.newBuilder()
@@ -422,6 +425,8 @@ final class EtcdServicesTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void aRangeAboveTheResponseLimitIsStreamedInSmallParts() throws InterruptedException {
         int keys = 700;
         putLargeValues(keys);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A streamed response must equal the one that is built in memory. Two stores get the same requests. The values of one are long enough
@@ -111,12 +112,16 @@ final class LargeResponseTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void grpc() throws Exception {
         compare((method, request, expected) -> new TestCall(large.methods().get("/etcdserverpb.KV/" + method)).request(request)
                 .next(expected.getClass()), 150);
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void json() throws Exception {
         try (ClientServer server = largeStore.port(1);
                 HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {

@@ -7,6 +7,7 @@ import dev.raftd.server.etcd.EtcdApi.WatchResponse;
 import dev.raftd.server.http.FakeRequests;
 import dev.raftd.server.memory.MemoryPlan;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -56,6 +57,8 @@ final class WatchMemoryTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void smallWatchesCountUntilTheirStreamEnds() throws InterruptedException {
         createUntilRefused(SMALL, 50_000);
         stream.cancel();

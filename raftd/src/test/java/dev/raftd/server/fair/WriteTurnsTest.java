@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -98,6 +99,8 @@ final class WriteTurnsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 4, 500, 2_000})
+    @Tag("full")
+    @Tag("gate")
     void backlogOnAnyNumberOfConnectionsWaitsInFrontOfABusyLog(int connections) {
         IntStream.rangeClosed(1, connections).forEach(connection -> flood(connection, 2_000 / connections, 100));
         runOneSecond();
@@ -133,6 +136,8 @@ final class WriteTurnsTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void slowNetworkGetsAllTheWritesThatItNeeds() {
         batchNanos = 50 * MILLI;
         writeNanos = 5 * MICRO;

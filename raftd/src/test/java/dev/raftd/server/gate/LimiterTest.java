@@ -34,6 +34,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -225,6 +226,8 @@ final class LimiterTest {
     /// The only client has added exactly the present keys, and those that were deleted with their lease.
     @ParameterizedTest
     @CsvSource({"1, 1", "2, 2", "3, 3", "4, 8"})
+    @Tag("full")
+    @Tag("gate")
     void writesInAnyOrderStayWithinTheQuotaAndLeaveExactlyTheRest(long seed, int pendingMax) {
         Random random = new Random(seed);
         long quota = 3_000;

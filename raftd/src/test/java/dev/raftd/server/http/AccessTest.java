@@ -36,6 +36,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import javax.net.SocketFactory;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -208,6 +209,8 @@ final class AccessTest extends UsersServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"alice", "never-added", ""})
+    @Tag("full")
+    @Tag("gate")
     void aCertificateWithoutAUserReachesOnlyTheMembersAndTheirHealth(String name, @TempDir Path dir) throws Exception {
         Callable<Socket> connect = withCertificate(name, dir);
         admin("user/delete", "{'name':'alice'}");

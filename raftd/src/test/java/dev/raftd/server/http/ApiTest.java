@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -332,6 +333,8 @@ class ApiTest extends ServerTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void pipelinedRequestsAreAnsweredInOrder() throws Exception {
         requests.delaysResponses = true;
         int count = 3_000;

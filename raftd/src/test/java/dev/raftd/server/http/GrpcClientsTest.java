@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,11 +123,15 @@ final class GrpcClientsTest extends ServerTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void keepAlivesWaitWhileTheLeaderStalls() throws Exception {
         assertAllKeepAlivesAreAnswered(port);
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void forwardedKeepAlivesWaitWhileTheLeaderStalls() throws Exception {
         FakeRequests follower = new FakeRequests();
         try (TestPeer leader = new TestPeer(1, server); ClientServer other = follower.port(2)) {

@@ -46,6 +46,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -299,6 +300,8 @@ final class Http2BadInputTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void unreadResponsesToPingsAndSettingsCloseTheConnection() throws IOException {
         for (byte[] frame : new byte[][]{frame(PING, 0, 0, new byte[8]), frame(SETTINGS, 0, 0, new byte[0])}) {
             try (RawHttp2Client client = new RawHttp2Client(port)) {

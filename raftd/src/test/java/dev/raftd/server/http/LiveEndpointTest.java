@@ -10,6 +10,7 @@ import dev.raftd.server.net.HttpConfig.RequestSizes;
 import dev.raftd.server.net.HttpConfig.StreamCounts;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -100,6 +101,8 @@ final class LiveEndpointTest extends ServerTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void aSlowClientReceivesTheNumberOfDroppedFrames() throws Exception {
         requests.dataDir = "x".repeat(2 << 20);
         try (RawClient client = new RawClient(port)) {

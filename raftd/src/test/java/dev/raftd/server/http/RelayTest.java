@@ -61,6 +61,8 @@ final class RelayTest extends ServerTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void aMemberStopsRecordingWhenNoRelayAsks() throws Exception {
         get("/v1/live/frames");
         String call;

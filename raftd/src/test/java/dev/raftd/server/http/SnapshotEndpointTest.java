@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -138,6 +139,8 @@ final class SnapshotEndpointTest extends ServerTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void theFileIsReadOnlyAsFastAsTheClientReceivesIt() throws Exception {
         Source source = serving(64 << 20, Long.MAX_VALUE);
         try (RawClient client = new RawClient(port)) {

@@ -54,6 +54,7 @@ import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,6 +132,8 @@ final class TlsPortTest extends ServerTest {
 
     @ParameterizedTest
     @EnumSource(names = {"HTTP_1_1", "HTTP_2"})
+    @Tag("full")
+    @Tag("gate")
     void bothVersionsOfHttpCarryLargeBodiesAndErrors(HttpClient.Version version) throws Exception {
         listen(pki.verification());
         String value = "x".repeat(1_000_000);

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -95,6 +96,8 @@ final class UnreadResponsesTest extends ServerTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void watchersThatDoNotReadDoNotStopOthers() throws IOException {
         try (RawHttp2Client stalled = new RawHttp2Client(port); RawHttp2Client other = reader()) {
             watch(stalled, "a", 10);
@@ -106,6 +109,8 @@ final class UnreadResponsesTest extends ServerTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void jsonWatchersThatDoNotReadCountAndDoNotStopOthers() throws IOException {
         List<RawClient> stalled = new ArrayList<>();
         try (RawHttp2Client other = reader()) {
@@ -132,6 +137,8 @@ final class UnreadResponsesTest extends ServerTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void aRangeEvictsAClientThatDoesNotRead() throws IOException {
         budget("response_reserve").acquireAnyway(BYTES_MAX);
         put("k", 3 * VALUE_BYTES);
@@ -177,6 +184,8 @@ final class UnreadResponsesTest extends ServerTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void aStalledConnectionIsClosedOnlyIfThatMakesRoomForAnother() {
         Budgets budgets = new Budgets(requests.plan);
         LargeResponses all = new LargeResponses(budgets, BYTES_MAX);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -421,6 +422,8 @@ final class UsersTest extends UsersServerTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void aFloodOfWrongPasswordsIsRefusedWhileOthersAreServed() throws IOException {
         int logins = 2_000;
         // with this cost, the logins arrive much faster than they can be verified

@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class KvStoreTest {
@@ -613,6 +614,8 @@ class KvStoreTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void aFullBucketOfIdempotencyKeysRejectsNewKeysAndKeepsTheOldOnes() {
         List<RequestId.IdempotencyKey> ids = IntStream.iterate(0, i -> i + 1).mapToObj(Contents::id)
                 .filter(key -> StateHash.of(key) >>> 48 == 0).limit(257).map(RequestId.IdempotencyKey::new).toList();

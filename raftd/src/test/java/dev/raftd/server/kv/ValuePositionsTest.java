@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ValuePositionsTest {
@@ -62,6 +63,8 @@ class ValuePositionsTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void positionsDoNotOverflowInALargeSnapshot() {
         Bytes key = Bytes.utf8("k");
         driver.apply(Write.put(key, Bytes.of(new byte[1 << 20])));

@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import dev.raftd.server.memory.MemoryPlan.Share;
 import java.util.EnumSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Two parts that each read the size of a share would each use all of it.
@@ -18,6 +19,8 @@ final class ShareOwnersTest {
             Share.CONNECTIONS);
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void eachShareIsHandedOutOnce() {
         JavaClass shares = new ClassFileImporter().withImportOption(new ImportOption.DoNotIncludeTests())
                 .withImportOption(file -> !file.contains("EtcdApi") && !file.contains("Test")).importPackages("dev.raftd.server")

@@ -25,6 +25,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +96,8 @@ final class TlsHandshakeTest {
 
     /// The data exceeds the socket buffers, so the write only succeeds if the member reads it.
     @Test
+    @Tag("full")
+    @Tag("gate")
     void aRejectedClientCanSendItsRequestAndThenReadsTheAlert() throws Exception {
         try (Listeners listeners = new Listeners(loops, new byte[0], WAIT_MILLIS);
                 SSLSocket socket = withoutCertificate(stalled(listen(listeners, pki.verification())))) {
@@ -135,6 +138,8 @@ final class TlsHandshakeTest {
 
     /// Short records make a small hello large, so that the test does not depend on the JDK's limit in this process.
     @Test
+    @Tag("full")
+    @Tag("gate")
     void onlyAFewLargeHandshakesMayStall() throws Exception {
         ByteBuffer hello = ByteBuffer.allocate(BoundedSslHandler.USUAL_BYTES + 4_096).put(new byte[]{0x16, 3, 3, 0, 4, 1, 0, 0x7f, 0});
         while (hello.remaining() > 25) {

@@ -293,7 +293,7 @@ class FiringAlertsTest {
     @Tag("gate")
     void ruleFiresOnTheMetricsOfItsFault(AlertFault fault, @TempDir Path dir) throws Exception {
         Path promtool = promtool();
-        assumeTrue(promtool != null, "needs promtool (Debian: prometheus)");
+        assumeTrue(promtool != null, "promtool is not installed (Debian: prometheus)");
         Site site = new Site(fault.leads);
         Inspector inspector = fault.alert.equals("RaftdTooLittleMemory") ? withCpuOf(site) : site.inspector;
         inspector.exportTo(site.registry);

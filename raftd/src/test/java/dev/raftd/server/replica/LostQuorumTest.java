@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Stops random clusters at a random moment and inspects every subset of members. Entries reported as committed must be committed, and
@@ -33,6 +34,8 @@ class LostQuorumTest {
     private record Truth(long applied, TreeMap<Long, Long> terms) {}
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void inspectionOfAnySubsetOfMembersIsCorrect() throws Exception {
         int possible = 0;
         int dropped = 0;

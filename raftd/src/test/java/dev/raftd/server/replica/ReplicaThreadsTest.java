@@ -29,6 +29,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ReplicaThreadsTest {
@@ -143,6 +144,8 @@ class ReplicaThreadsTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void anExceptionInTheLoopIsFatal() throws Exception {
         run(replica -> {
             ask((Reply<WriteResponse> reply) -> replica.requests().write(KeyWrite.put(Bytes.utf8("a"), Bytes.EMPTY, -1), null, reply));

@@ -34,6 +34,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -334,6 +335,8 @@ class ValuesOnDiskTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void deletingAndCompactingReturnsTheSpace() {
         start(1, 20 << 20, 0, 0);
         put(0, 70, 1_000_000);
@@ -385,6 +388,8 @@ class ValuesOnDiskTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void aLongLogIsReleasedInSeveralTurnsOfTheLogWriter() {
         start(1, NEVER, 0, 0);
         put(0, 70, 1_000_000);
@@ -403,6 +408,8 @@ class ValuesOnDiskTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void theSpaceReturnsAlsoUnderWrites() {
         retainedEntries = 5_000;
         start(1, 20 << 20, 0, 0);

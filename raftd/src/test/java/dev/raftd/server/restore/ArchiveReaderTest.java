@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,6 +125,8 @@ final class ArchiveReaderTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
+    @Tag("full")
+    @Tag("gate")
     void everyRevisionAndEveryTimeGiveTheStoreOfThatMoment(long seed) throws Exception {
         Random random = new Random(seed);
         Map<Long, byte[]> byIndex = new TreeMap<>(Map.of(1L, TestArchive.content(archive.store)));

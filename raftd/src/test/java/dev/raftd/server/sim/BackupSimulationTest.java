@@ -6,10 +6,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BackupSimulationTest {
-    private static final int SEEDS = Boolean.getBoolean("full") ? 60 : 25;
+    private static final int SEEDS = 60;
 
     @Test
-    @Tag("random")
+    @Tag("full")
+    @Tag("gate")
     void noSeedViolatesAnInvariantAndAllSituationsOccur() throws InterruptedException {
         SeedRun.Summary summary = new SeedRun(1, SEEDS, BackupSimulation::run, () -> true, _ -> {}).run(2);
         assertThat(summary.violations()).extracting(result -> "seed " + result.seed() + ": " + result.violation()).isEmpty();
@@ -19,11 +20,15 @@ class BackupSimulationTest {
     }
 
     @Test
-    void aSeedDeterminesItsRun() {
-        assertThat(BackupSimulation.run(1)).isEqualTo(BackupSimulation.run(1));
+    void aSeedKeepsTheInvariantsAndDeterminesItsRun() {
+        SimulationResult result = BackupSimulation.run(1);
+        assertThat(result.violation()).isNull();
+        assertThat(BackupSimulation.run(1)).isEqualTo(result);
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void aStoreThatRecursAfterARollbackHasANewAge() {
         assertThat(BackupSimulation.run(86).violation()).isNull();
     }

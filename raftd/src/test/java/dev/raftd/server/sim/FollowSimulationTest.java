@@ -6,10 +6,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FollowSimulationTest {
-    private static final int SEEDS = Boolean.getBoolean("full") ? 60 : 20;
+    private static final int SEEDS = 60;
 
     @Test
-    @Tag("random")
+    @Tag("full")
+    @Tag("gate")
     void noSeedViolatesAnInvariantAndAllSituationsOccur() throws InterruptedException {
         SeedRun.Summary summary = new SeedRun(1, SEEDS, FollowSimulation::run, () -> true, _ -> {}).run(2);
         assertThat(summary.violations()).extracting(result -> "seed " + result.seed() + ": " + result.violation()).isEmpty();
@@ -22,7 +23,9 @@ class FollowSimulationTest {
     }
 
     @Test
-    void aSeedDeterminesItsRun() {
-        assertThat(FollowSimulation.run(1)).isEqualTo(FollowSimulation.run(1));
+    void aSeedKeepsTheInvariantsAndDeterminesItsRun() {
+        SimulationResult result = FollowSimulation.run(1);
+        assertThat(result.violation()).isNull();
+        assertThat(FollowSimulation.run(1)).isEqualTo(result);
     }
 }

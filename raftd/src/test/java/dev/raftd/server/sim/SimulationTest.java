@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /// Simulates clusters with faults. A failure names the seed; `raftd simulate --seed N --trace` shows the run.
 class SimulationTest {
     private static final boolean FULL = Boolean.getBoolean("full");
-    private static final long SEEDS = FULL ? 220 : 16;
+    private static final long SEEDS = FULL ? 220 : 6;
     /// Situations that the full set of seeds must reach; otherwise they do not test what they should.
     private static final List<String> REQUIRED_COVERAGE = List.of("KILL leader", "KILL follower", "KILL recovering", "POWER_CUT leader",
             "POWER_CUT follower", "POWER_CUT recovering", "POWER_CUT_ALL leader", "POWER_CUT_ALL recovering", "RECOVERY_KILL recovering",

@@ -6,10 +6,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SwitchSimulationTest {
-    private static final int SEEDS = Boolean.getBoolean("full") ? 60 : 30;
+    private static final int SEEDS = 60;
 
     @Test
-    @Tag("random")
+    @Tag("full")
+    @Tag("gate")
     void noSeedViolatesAnInvariantAndAllSituationsOccur() throws InterruptedException {
         SeedRun.Summary summary = new SeedRun(1, SEEDS, SwitchSimulation::run, () -> true, _ -> {}).run(2);
         assertThat(summary.violations()).extracting(result -> "seed " + result.seed() + ": " + result.violation()).isEmpty();
@@ -23,7 +24,9 @@ class SwitchSimulationTest {
     }
 
     @Test
-    void aSeedDeterminesItsRun() {
-        assertThat(SwitchSimulation.run(1)).isEqualTo(SwitchSimulation.run(1));
+    void aSeedKeepsTheInvariantsAndDeterminesItsRun() {
+        SimulationResult result = SwitchSimulation.run(1);
+        assertThat(result.violation()).isNull();
+        assertThat(SwitchSimulation.run(1)).isEqualTo(result);
     }
 }

@@ -139,6 +139,8 @@ class DamageTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void withoutASyncMarkDamageInTheLastBatchIsTreatedAsATornWrite() {
         try (StorageNode node = threeSegments()) {
             assertThat(node.log().lastIndex()).isEqualTo(35);
@@ -158,6 +160,8 @@ class DamageTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void theFirstBatchOfASegmentCountsAsDurableWithoutASyncMark() {
         try (StorageNode node = threeSegments()) {
             write(node, HardState.EMPTY, entries(3, 36, 50));
@@ -171,6 +175,8 @@ class DamageTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void aLogWithATruncatedFileIsRefusedOrComplete() {
         try (StorageNode node = threeSegments()) {
             node.log().writeSyncMark();

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Deletes, swaps, copies, truncates and overwrites the files of a log with released segments and two snapshots. It must open with the
@@ -286,6 +287,8 @@ class DamagedFilesTest {
 
     /// The older snapshot and the log after it replace the newer one.
     @Test
+    @Tag("full")
+    @Tag("gate")
     void theOlderSnapshotIsUsedIfTheNewerIsDamaged() {
         byte[] whole = disk.subdirectory("snap").file(newer).content();
         for (int bit = 0; bit < whole.length * 8; bit += bit < 800 ? 1 : 7) {

@@ -391,6 +391,8 @@ class SnapshotStoreTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void theStepsGrowWithTheDeletedSnapshotEvenIfTheNewOneIsSmall() {
         SnapshotStore store = open(disk);
         write(store, 1, new byte[80 << 20]);

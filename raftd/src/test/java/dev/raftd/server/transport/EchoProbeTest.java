@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -111,6 +112,8 @@ class EchoProbeTest {
 
     @Test
     @Timeout(TestPeer.WAIT_SECONDS)
+    @Tag("full")
+    @Tag("gate")
     void peersMeasureTheRoundTripAndReportTheirDescriptors() throws IOException {
         try (TestPeer a = new TestPeer(1); TestPeer b = new TestPeer(2)) {
             TestPeer.introduce(a, b);

@@ -10,12 +10,15 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Scanner;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 final class ForwardingClientTest {
     @Test
+    @Tag("full")
+    @Tag("gate")
     void theIdleConnectionToASilentPeerIsClosed() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 ForwardingClient client = new ForwardingClient(new PeerDialer(), new Budget(1))) {

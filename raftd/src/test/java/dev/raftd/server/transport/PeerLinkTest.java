@@ -188,6 +188,8 @@ class PeerLinkTest {
     /// A loaded machine may lengthen any pause, so the test waits for a short one.
     @Test
     @Timeout(TestPeer.WAIT_SECONDS)
+    @Tag("full")
+    @Tag("gate")
     void theBackoffGrowsWithEachFailureAndIsResetByAConnection() throws Exception {
         try (TestPeer a = new TestPeer(1); ClosingServer peer = new ClosingServer()) {
             PeerLink link = link(a, peer.url(), this::handshake);

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,6 +99,8 @@ final class PeerTlsTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void echoRequestsPassThroughTls() throws Exception {
         Side one = good();
         good();
@@ -114,6 +117,8 @@ final class PeerTlsTest {
 
     @ParameterizedTest
     @CsvSource({"https,TLS1.3", "https,TLS1.2", "unixs,TLS1.3", "unix,TLS1.3"})
+    @Tag("full")
+    @Tag("gate")
     void everyKindOfExchangeWorks(String scheme, String version) throws Exception {
         for (int i = 0; i < 2; i++) {
             start(new TlsSettings(TlsPort.PEER, pki.write("m" + i, pki.member("m", "127.0.0.1", "localhost")), null, pki.verification(),
@@ -150,6 +155,8 @@ final class PeerTlsTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void aFailedStartWaitsForTheSlowHandshakeOfItsNotice() throws Exception {
         PeerDialer dialer = new PeerDialer(good().tls.peer());
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

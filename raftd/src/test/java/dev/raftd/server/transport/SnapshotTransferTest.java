@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Snapshot transfers between two transports.
@@ -162,6 +163,8 @@ class SnapshotTransferTest {
 
     /// Each chunk takes longer than the write timeout for messages.
     @Test
+    @Tag("full")
+    @Tag("gate")
     void aSlowTransferContinuesWhileBytesArrive() throws Exception {
         TransportLimits d = TestPeer.LIMITS;
         TransportLimits shortWriteTimeout = new TransportLimits(d.frameBytesMax(), d.queue(), d.admission(),

@@ -25,6 +25,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class WatchesTest {
@@ -226,6 +227,8 @@ final class WatchesTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("gate")
     void manyWatchesReadALargeRevisionOneAfterAnotherEvenIfItIsCompacted() {
         int keys = 5_000;
         for (int i = 0; i < keys; i++) {

@@ -1,0 +1,159 @@
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Trains the AOT caches of a distribution: raftctl runs commands on a cluster, and it and member 1 write their caches when they exit.
+/// Without a cache, a program only starts more slowly, so a failed training prints a line but does not fail the build.
+final class Training implements AutoCloseable {
+    private static final int START_SECONDS_MAX = 60;
+    private static final int RUN_SECONDS_MAX = 120;
+    /// The output of `version` shows that all commands have run.
+    private static final String COMMANDS = """
+            put training-key value
+            get training-key
+            get training-key -o json
+            ls training
+            status
+            members
+            log
+            ready
+            del training-key
+            version
+            """;
+    /// The load on member 1, as a follower and then as the leader. It is not part of raftctl's training, because the JVM loads every class
+    /// of its cache at each start.
+    private static final String LOAD = """
+            transfer 2
+            bench put --grpc --clients 32 --keys 100 --warmup 1ms --duration 2s
+            transfer 1
+            endpoint status
+            bench get --clients 8 --keys 100 --warmup 1ms --duration 500ms
+            bench get --grpc --clients 32 --keys 100 --warmup 1ms --duration 1s
+            bench put --grpc --clients 64 --keys 100 --warmup 1ms --duration 3s
+            """;
+    /// The programs that only take part leave the processor to the trained ones. The runtime's own class archive needs full headers.
+    private static final String UNTRAINED = "-XX:TieredStopAtLevel=1 -XX:-BytecodeVerificationRemote -XX:-UseCompactObjectHeaders";
+
+    private final Path bin;
+    private final Path work;
+    private final List<Process> processes = new ArrayList<>();
+
+    private record Run(Process process, Path log) {}
+
+    /// @param work an empty directory, which receives the caches
+    Training(Path bin, Path work) {
+        this.bin = bin;
+        this.work = work;
+    }
+
+    /// Two members are enough to train a leader and a follower.
+    void run() throws IOException, InterruptedException {
+        List<String> urls = freeUrls(4);
+        String member = "start --peers 1=" + urls.get(2) + ",2=" + urls.get(3) + " --listen-client ";
+        Run raftd = start("raftd", trained("raftd"), member + urls.get(0) + " --id 1");
+        Run peer = start("raftd", UNTRAINED, member + urls.get(1) + " --id 2");
+        Run raftctl = start("raftctl", trained("raftctl"), "-e " + urls.get(0) + "," + urls.get(1));
+        Run load = start("raftctl", UNTRAINED, "-e " + urls.get(0));
+        awaitOutput(raftd, "ready to serve client requests");
+        type(raftctl, COMMANDS);
+        awaitOutput(raftctl, "(?m)^raftctl [0-9]");
+        type(load, LOAD);
+        finish(load, "raftd");
+        // Writing a cache takes one processor, so both are written together, and after the load.
+        System.out.println("Writing the caches");
+        peer.process.destroy();
+        raftd.process.destroy();
+        finish(raftctl, "raftctl");
+        finish(raftd, "raftd");
+    }
+
+    Path cache(String program) {
+        return work.resolve(program + ".aot");
+    }
+
+    /// The JVM option with which a program writes its cache at exit.
+    private static String trained(String program) {
+        return "-XX:AOTCacheOutput=" + program + ".aot";
+    }
+
+    private Run start(String program, String javaOptions, String arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(bin.resolve(program).toString()));
+        command.addAll(List.of(arguments.split(" ")));
+        Path log = work.resolve(processes.size() + ".log");
+        ProcessBuilder builder = new ProcessBuilder(command).directory(work.toFile()).redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        // the builder's variables may name the data, a user or certificates of another cluster
+        builder.environment().keySet().removeIf(name -> name.matches("(RAFTD|RAFTCTL|ETCDCTL)_.*"));
+        builder.environment().put(program.toUpperCase(Locale.ROOT) + "_JAVA_OPTS", javaOptions);
+        processes.add(builder.start());
+        return new Run(processes.getLast(), log);
+    }
+
+    /// Also returns if the process ends or hangs, because each program can be trained without the other.
+    private static void awaitOutput(Run run, String regex) throws IOException, InterruptedException {
+        Pattern pattern = Pattern.compile(regex);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS_MAX);
+        while (!pattern.matcher(Files.readString(run.log)).find() && System.nanoTime() < deadline) {
+            if (run.process.waitFor(50, TimeUnit.MILLISECONDS)) {
+                return;
+            }
+        }
+    }
+
+    private static void type(Run shell, String commands) {
+        try {
+            shell.process.outputWriter().append(commands).flush();
+        } catch (IOException exited) {
+            // finish() reports the exit status
+        }
+    }
+
+    /// Ends the input of a process, waits for its exit, and reports a failure.
+    ///
+    /// @param program the one whose cache depends on this process
+    private void finish(Run run, String program) throws IOException, InterruptedException {
+        try {
+            run.process.getOutputStream().close();
+        } catch (IOException exited) {
+            // reported below
+        }
+        if (!run.process.waitFor(RUN_SECONDS_MAX, TimeUnit.SECONDS)) {
+            kill(run.process);
+            Files.deleteIfExists(cache(program)); // it may be incomplete
+        }
+        if (run.process.exitValue() != 0) {
+            String lastLine = Files.readString(run.log).lines().filter(line -> !line.contains(".aot"))
+                    .reduce("it printed nothing", (_, line) -> line);
+            System.out.printf("%s may start slower: its AOT training ended with status %d: %s%n", program, run.process.exitValue(),
+                    lastLine);
+        }
+    }
+
+    /// A trained program writes its cache in a child process.
+    private static void kill(Process process) {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly().onExit().join();
+    }
+
+    @Override
+    public void close() {
+        processes.forEach(Training::kill);
+    }
+
+    /// Keeps each port open until all are chosen, so that they differ.
+    private static List<String> freeUrls(int count) throws IOException {
+        if (count == 0) {
+            return List.of();
+        }
+        try (ServerSocket socket = new ServerSocket(0)) {
+            return Stream.concat(Stream.of("http://127.0.0.1:" + socket.getLocalPort()), freeUrls(count - 1).stream()).toList();
+        }
+    }
+}
