@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
@@ -340,6 +341,7 @@ final class Assemble {
             Files.deleteIfExists(lib.resolve(program.cache)); // the launcher would use it
         }
         var work = Files.createTempDirectory("raftd-training");
+        var cleanedUp = interruptAtShutdown(Thread.currentThread());
         try (var training = new Training(dist.resolve("bin"), work)) {
             training.run();
             for (var program : programs) {
@@ -350,8 +352,22 @@ final class Assemble {
                 }
             }
         } finally {
-            delete(work);
+            try {
+                delete(work);
+            } finally {
+                cleanedUp.complete(null);
+            }
         }
+    }
+
+    /// Ctrl-C interrupts the thread, and the JVM then waits for the returned future.
+    private static CompletableFuture<Void> interruptAtShutdown(Thread thread) {
+        var done = new CompletableFuture<Void>();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            thread.interrupt();
+            done.join();
+        }));
+        return done;
     }
 
     private static List<Path> list(Path directory) throws IOException {
