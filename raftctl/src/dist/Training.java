@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 final class Training implements AutoCloseable {
     private static final int START_SECONDS_MAX = 60;
     private static final int RUN_SECONDS_MAX = 120;
+    private static final String READY = "ready to serve client requests";
     /// The output of `version` shows that all commands have run.
     private static final String COMMANDS = """
             put training-key value
@@ -28,15 +29,16 @@ final class Training implements AutoCloseable {
             version
             """;
     /// The load on member 1, as a follower and then as the leader. It is not part of raftctl's training, because the JVM loads every class
-    /// of its cache at each start.
+    /// of its cache at each start. The JVM optimizes a method late unless it did so in the training, so with half of this load, a member
+    /// answers single requests about 15 % more slowly for minutes.
     private static final String LOAD = """
             transfer 2
-            bench put --grpc --clients 32 --keys 100 --warmup 1ms --duration 2s
+            bench put --grpc --clients 32 --warmup 1ms --duration 2s
             transfer 1
             endpoint status
-            bench get --clients 8 --keys 100 --warmup 1ms --duration 500ms
-            bench get --grpc --clients 32 --keys 100 --warmup 1ms --duration 1s
-            bench put --grpc --clients 64 --keys 100 --warmup 1ms --duration 3s
+            bench get --clients 8 --warmup 1ms --duration 1s
+            bench get --grpc --clients 32 --warmup 1ms --duration 2s
+            bench put --grpc --clients 64 --warmup 1ms --duration 4s
             """;
     /// The programs that only take part leave the processor to the trained ones. The runtime's own class archive needs full headers.
     private static final String UNTRAINED = "-XX:TieredStopAtLevel=1 -XX:-BytecodeVerificationRemote -XX:-UseCompactObjectHeaders";
@@ -53,23 +55,24 @@ final class Training implements AutoCloseable {
         this.work = work;
     }
 
-    /// Two members are enough to train a leader and a follower.
     void run() throws IOException, InterruptedException {
-        List<String> urls = freeUrls(4);
-        String member = "start --peers 1=" + urls.get(2) + ",2=" + urls.get(3) + " --listen-client ";
+        List<String> urls = freeUrls(6);
+        String member = "start --peers 1=%s,2=%s,3=%s --listen-client ".formatted(urls.get(3), urls.get(4), urls.get(5));
         Run raftd = start("raftd", trained("raftd"), member + urls.get(0) + " --id 1");
-        Run peer = start("raftd", UNTRAINED, member + urls.get(1) + " --id 2");
-        Run raftctl = start("raftctl", trained("raftctl"), "-e " + urls.get(0) + "," + urls.get(1));
+        Run second = start("raftd", UNTRAINED, member + urls.get(1) + " --id 2");
+        Run third = start("raftd", UNTRAINED, member + urls.get(2) + " --id 3");
+        Run raftctl = start("raftctl", trained("raftctl"), "-e " + String.join(",", urls.subList(0, 3)));
         Run load = start("raftctl", UNTRAINED, "-e " + urls.get(0));
-        awaitOutput(raftd, "ready to serve client requests");
+        awaitOutput(raftd, READY);
+        awaitOutput(second, READY);
+        awaitOutput(third, READY);
         type(raftctl, COMMANDS);
         awaitOutput(raftctl, "(?m)^raftctl [0-9]");
         type(load, LOAD);
         finish(load, "raftd");
         // Writing a cache takes one processor, so both are written together, and after the load.
         System.out.println("Writing the caches");
-        peer.process.destroy();
-        raftd.process.destroy();
+        List.of(raftd, second, third).forEach(run -> run.process.destroy());
         finish(raftctl, "raftctl");
         finish(raftd, "raftd");
     }

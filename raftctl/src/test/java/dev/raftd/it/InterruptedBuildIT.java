@@ -23,7 +23,7 @@ final class InterruptedBuildIT {
                 .redirectOutput(log.toFile()).start();
         List<ProcessHandle> programs = List.of();
         try {
-            RealCluster.await("two members and two clients", () -> build.children().count() == 4, () -> Files.readString(log));
+            RealCluster.await("three members and two clients", () -> build.children().count() == 5, () -> Files.readString(log));
             programs = build.children().toList();
             build.destroy();
             assertThat(build.waitFor(Dist.WAIT_SECONDS, TimeUnit.SECONDS)).isTrue();
