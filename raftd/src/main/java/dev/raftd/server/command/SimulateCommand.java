@@ -13,6 +13,7 @@ import dev.raftd.server.sim.Simulation;
 import dev.raftd.server.sim.SimulationResult.Violation;
 import dev.raftd.server.sim.SimulationResult;
 import dev.raftd.server.sim.SwitchSimulation;
+import dev.raftd.server.sim.ViolationReport;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -121,6 +122,11 @@ final class SimulateCommand implements Callable<Integer> {
                     printViolation(outcome, options);
                 }
             }
+            if (summary.seeds() > 1 && !summary.violations().isEmpty()) {
+                out().println();
+                ViolationReport.byRule(summary.violations()).forEach(out()::println);
+                out().flush();
+            }
             if (trace && summary.violations().isEmpty() && count == 1) {
                 Simulation.trace(first, options).forEach(out()::println);
             }
@@ -215,11 +221,12 @@ final class SimulateCommand implements Callable<Integer> {
         }
 
         private void print(long violatingSeed, Violation v, String command) {
-            out().printf(Locale.ROOT, "%nseed %d violates %s after %.6f virtual seconds:%n  %s%n%n", violatingSeed, v.invariant(),
-                    v.nanos() / 1e9,
-                    v.detail());
-            v.lastEvents().forEach(out()::println);
-            out().printf(Locale.ROOT, "%nrepeat with: %s%n", command);
+            if (trace) {
+                v.lastEvents().forEach(out()::println);
+            }
+            out().println();
+            ViolationReport.of(violatingSeed, v).forEach(out()::println);
+            out().println("repeat with: " + command);
             out().flush();
         }
 
@@ -243,7 +250,7 @@ final class SimulateCommand implements Callable<Integer> {
             if (only != null) {
                 command.append(" --faults ").append(new TreeSet<>(only).stream().map(String::valueOf).collect(Collectors.joining(",")));
             }
-            return command.append(" --trace").toString();
+            return command.toString();
         }
     }
 }

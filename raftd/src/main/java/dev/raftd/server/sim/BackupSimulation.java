@@ -236,13 +236,14 @@ public final class BackupSimulation {
     private void disturb() {
         for (int i = 1 + random.below(3); i > 0; i--) {
             backup.fault = random.pick(List.of(SimTarget.TargetFault.values()));
+            world.trace.line(0, "the target has the fault " + backup.fault);
             for (int j = 1 + random.below(5); j > 0; j--) {
                 world.machines.forEach(RepairMachine::start);
                 RepairMachine machine = leaders().findFirst().map(leader -> leader.machine).orElse(random.pick(world.machines));
                 switch (random.below(8)) {
                     case 0 -> machine.restart();
                     case 1 -> world.machines.forEach(RepairMachine::restart);
-                    case 2 -> world.separated.add(machine.plan.peerUrl());
+                    case 2 -> world.separate(machine);
                     case 3, 4 -> copyVolumes();
                     default -> world.running().forEach(rules::checkRevert);
                 }
@@ -308,9 +309,10 @@ public final class BackupSimulation {
     private void await(String invariant, BooleanSupplier condition) {
         long endNanos = world.events.nowNanos() + RECOVERY_NANOS;
         while (!condition.getAsBoolean()) {
-            check(world.events.nowNanos() < endNanos, invariant, "the faults have ended, but the leader reports "
-                    + leaders().map(leader -> leader.backup().archiver().status()).toList() + ", and the members wait for "
-                    + world.machines.stream().map(RepairMachine::waiting).toList());
+            if (world.events.nowNanos() >= endNanos) {
+ throw new RepairWorld.BrokenInvariant(invariant, "the faults have ended, but the leader reports "
+                    + leaders().map(leader -> leader.backup().archiver().status()).toList());
+}
             pass(SECOND / 2);
         }
     }

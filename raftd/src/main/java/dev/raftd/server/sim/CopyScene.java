@@ -65,7 +65,7 @@ final class CopyScene {
         switch (random.below(6)) {
             case 0, 1 -> machine.restart();
             case 2 -> world.machines.forEach(RepairMachine::restart);
-            case 3 -> world.separated.add(machine.plan.peerUrl());
+            case 3 -> world.separate(machine);
             case 4 -> world.loseMessages(20);
             default -> machine.disk().crashAt(machine.disk().operations() + random.scaled(1, 60));
         }
@@ -140,10 +140,11 @@ final class CopyScene {
     void await(String invariant, BooleanSupplier condition) {
         long endNanos = world.events.nowNanos() + RECOVERY_NANOS;
         while (!condition.getAsBoolean()) {
-            check(world.events.nowNanos() < endNanos, invariant,
+            if (world.events.nowNanos() >= endNanos) {
+ throw new RepairWorld.BrokenInvariant(invariant,
                     "the faults have ended, and the source is at revision " + source.history().revision() + ", but the members report "
-                            + world.running().stream().map(member -> member.driver().status()).toList() + ", or wait for "
-                            + world.machines.stream().map(RepairMachine::waiting).toList());
+                            + world.running().stream().map(member -> member.driver().status()).toList());
+}
             pass(SECOND / 2);
         }
     }

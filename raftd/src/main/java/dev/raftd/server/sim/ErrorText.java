@@ -6,9 +6,13 @@ final class ErrorText {
 
     private ErrorText() {}
 
+    static String of(Throwable cause) {
+        return cause.getClass().getSimpleName() + ": " + cause.getMessage();
+    }
+
     /// The error and its innermost stack frames.
     static String withStackTrace(Throwable cause) {
-        StringBuilder text = new StringBuilder(cause.toString());
+        StringBuilder text = new StringBuilder(of(cause));
         StackTraceElement[] stack = cause.getStackTrace();
         for (int i = 0; i < Math.min(FRAMES, stack.length); i++) {
             text.append(i == 0 ? " at " : " < ").append(stack[i].getClassName().replaceFirst(".*\\.", "")).append('.')

@@ -1,12 +1,17 @@
 package dev.raftd.server.sim;
 
 import dev.raftd.raft.Logger;
+import dev.raftd.server.sim.SimulationResult.LastSteps;
+import dev.raftd.server.sim.SimulationResult.TracedStep;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 
 /// Records the last events of each member, if tracing is enabled.
 final class EventTrace {
@@ -19,6 +24,8 @@ final class EventTrace {
     private final boolean enabled;
     private final EventQueue events;
     private final TreeMap<Long, ArrayDeque<TraceLine>> lines = new TreeMap<>();
+    /// Each text only once, so that a retry does not displace the steps that led to it.
+    private final TreeMap<Long, SequencedMap<String, TracedStep>> steps = new TreeMap<>();
     private long nextSequence;
 
     EventTrace(boolean enabled, EventQueue events) {
@@ -36,6 +43,21 @@ final class EventTrace {
         if (nodeLines.size() > LINES_PER_MEMBER) {
             nodeLines.removeFirst();
         }
+        SequencedMap<String, TracedStep> nodeSteps = steps.computeIfAbsent(node, _ -> new LinkedHashMap<>());
+        TracedStep earlier = nodeSteps.get(text);
+        nodeSteps.putLast(text, new TracedStep(events.nowNanos(), text, earlier == null ? 1 : earlier.times() + 1));
+        if (nodeSteps.size() > LINES_PER_MEMBER) {
+            nodeSteps.pollFirstEntry();
+        }
+    }
+
+    /// The last faults, and the last steps of each member.
+    List<LastSteps> lastSteps(LongFunction<String> name, LongFunction<String> state) {
+        List<LastSteps> all = new ArrayList<>();
+        steps.forEach((node, last) -> all.add(node == 0
+                ? new LastSteps("", "", List.copyOf(last.values()))
+                : new LastSteps(name.apply(node), state.apply(node), List.copyOf(last.values()))));
+        return all;
     }
 
     /// The recorded events in time order, with one column per member.

@@ -90,12 +90,12 @@ final class LogRules {
         if (!isMonotonic) {
             world.violated(Rule.MONOTONIC,
                     "member " + process.id() + " went backwards: term " + observed.term + ", commit " + observed.commit + ", applied "
-                            + observed.applied + " to " + status + " " + log);
+                            + observed.applied + " to " + StateText.of(process.turns()));
         }
         boolean isOrdered = log.applied() <= log.applying() && log.applying() <= log.committed()
                 && (log.committed() <= log.lastIndex() || log.unstable().snapshotIndex() > 0);
         if (!isOrdered) {
-            world.violated(Rule.COMMITTED_STAYS, "member " + process.id() + ": " + log);
+            world.violated(Rule.COMMITTED_STAYS, "member " + process.id() + " has " + StateText.of(log) + ", applying " + log.applying());
         }
         if (status.term() != observed.term || (status.state() == StateType.LEADER) != observed.wasLeader) {
             world.events.note(status.term() << 8 | status.state().ordinal());
@@ -194,7 +194,7 @@ final class LogRules {
         if (!isQuorum(observed.conf, index, term) && !isQuorum(now, index, term)) {
             world.violated(Rule.COMMIT_QUORUM, "member " + process.id() + " commits " + term + "/" + index + ", but only "
                     + durable.entrySet().stream().filter(e -> e.getValue().holds(index, term)).map(Map.Entry::getKey).toList()
-                    + " of " + now + " have it on disk");
+                    + " of " + StateText.of(now) + " have it on disk");
         }
     }
 
@@ -209,7 +209,7 @@ final class LogRules {
             if (known == null) {
                 elected(process, observed);
             } else if (known != process.id()) {
-                world.violated(Rule.ELECTION_SAFETY, "term " + status.term() + " has two leaders: " + known + " and " + process.id());
+                world.violated(Rule.ELECTION_SAFETY, "term " + status.term() + " has two leaders: member " + known + " and member " + process.id());
             }
             if (observed.changes.size() > 1) {
                 world.violated(Rule.CONFIGURATION, "leader " + process.id() + " has uncommitted changes at " + observed.changes);

@@ -277,7 +277,7 @@ final class RecoveryPhase {
         for (SimProcess member : members(nodes)) {
             BasicStatus status = member.turns().status();
             if (status.lead() != leader.id() || status.term() != leader.turns().status().term()) {
-                return "member " + member.id() + " does not follow " + leader.id() + ": " + status;
+                return "member " + member.id() + " does not follow leader " + leader.id();
             }
         }
         return "";

@@ -66,6 +66,17 @@ final class RepairMachine {
         return waiting;
     }
 
+    void trace(String step) {
+        world.trace.line(world.machines.indexOf(this) + 1L, step);
+    }
+
+    String describe() {
+        if (member != null) {
+            return "id " + member.id + ", " + StateText.of(member.turns);
+        }
+        return repair == null ? "down" : waiting == null ? "starting" : "waiting";
+    }
+
     /// Starts a process, unless one is running.
     void start() {
         if (repair == null) {
@@ -76,6 +87,7 @@ final class RepairMachine {
 
     /// Cuts the power. The machine stays off.
     void stop() {
+        trace("stops");
         process++;
         repair = null;
         published = null;
@@ -86,6 +98,7 @@ final class RepairMachine {
 
     void replaceVolume(SimDisk volume) {
         stop();
+        trace(volume.list().isEmpty() ? "gets an empty volume" : "gets an old copy of its volume");
         disk = volume;
     }
 
@@ -118,6 +131,7 @@ final class RepairMachine {
     void lostData(Consumer<SelfRepair> report) {
         run(() -> {
             world.coverage.hit("running member learns that it was rolled back");
+            trace("learns from a peer that it has lost data");
             report.accept(Objects.requireNonNull(repair));
             restart();
         });
@@ -158,6 +172,7 @@ final class RepairMachine {
     private void take(SelfRepair current, StartStep step) {
         switch (step) {
             case KeepWaiting reason -> {
+                trace("waits: " + reason.detail());
                 waiting = reason;
                 published = current.state();
                 after(PAUSE_NANOS, this::survey);
@@ -200,11 +215,13 @@ final class RepairMachine {
                 throw e;
             }
             world.coverage.hit("damage found at the start");
+            trace("finds damage: " + e.getMessage());
             giveUp(dir, current::damaged);
             return;
         }
         if (recovered.log().lastIndex() < current.acknowledgedIndex()) {
             world.coverage.hit("acknowledged entries missing at the start");
+            trace("lacks the acknowledged entry " + current.acknowledgedIndex());
             giveUp(dir, current::rolledBack);
             return;
         }

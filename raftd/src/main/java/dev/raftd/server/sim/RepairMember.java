@@ -11,6 +11,7 @@ import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.incarnation.IncarnationHistory;
 import dev.raftd.server.incarnation.KnownPeers.HandshakeVerdict;
 import dev.raftd.server.incarnation.KnownPeers;
+import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.membership.PeerProbe;
 import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairAnswer;
@@ -54,6 +55,7 @@ final class RepairMember implements Transport {
     private final @Nullable CopyDriver driver;
     private final Map<Long, Long> heardNanos = new TreeMap<>();
     private Map<Long, String> peerUrls = Map.of();
+    private MemberView traced;
 
     RepairMember(RepairWorld world, RepairMachine machine, DataDir dir, Recovery.Recovered recovered, Bootstrap bootstrap) {
         this.world = world;
@@ -79,6 +81,7 @@ final class RepairMember implements Transport {
         backup = world.backup == null ? null : world.backup.start(this, clusterId, recovered, known);
         driver = world.copy == null ? null : world.copy.start(this);
         turns = new ReplicaTurns(replica);
+        traced = replica.view();
         machine.after(0, this::tick);
         machine.after(0, this::connect);
     }
@@ -113,7 +116,19 @@ final class RepairMember implements Transport {
             hasMore = turns.loop(world.events.nowNanos());
             hasMore |= turns.isWriterDue() && turns.write() == ReplicaTurns.WriterTurn.WORKED;
         }
+        traceChanges();
         world.observe(this);
+    }
+
+    private void traceChanges() {
+        MemberView view = replica.view();
+        if (view.leader() != traced.leader() || view.state() != traced.state()) {
+            machine.trace("becomes " + StateText.of(turns.status()));
+        }
+        if (!view.conf().equals(traced.conf())) {
+            machine.trace("has " + StateText.of(view.conf()));
+        }
+        traced = view;
     }
 
     void state(long asker, Consumer<PeerState> reply) {

@@ -92,6 +92,7 @@ public final class RepairSimulation {
         byte[] damaged = directory.file(file).content();
         damaged[20] ^= 1;
         directory.replace(file, damaged);
+        victim.trace("gets a wrong bit in " + file);
         disturb(List.of());
         recover();
         check(idOf(victim) != oldId, "REPLACED", victim.plan.name() + " runs on a damaged " + file);
@@ -195,7 +196,7 @@ public final class RepairSimulation {
             KeepWaiting waiting = machine.waiting();
             // empty members beside silent ones could be at their first start
             check(waiting != null && (waiting.isMajorityLost() || fate == Fate.DOWN), "MAJORITY_WAITS",
-                    "the majority is lost, but " + machine.plan.name() + " reports " + waiting);
+                    "the majority is lost, but " + machine.plan.name() + " does not report that");
         }
     }
 
@@ -209,7 +210,7 @@ public final class RepairSimulation {
             switch (random.below(8)) {
                 case 0 -> machine.restart();
                 case 1 -> machine.stop();
-                case 2 -> pick(1 + random.below(2)).forEach(m -> world.separated.add(m.plan.peerUrl()));
+                case 2 -> pick(1 + random.below(2)).forEach(world::separate);
                 case 3 -> world.separated.clear();
                 case 4 -> unreliable.stream().filter(_ -> random.percent(50)).forEach(m -> m.replaceVolume(new SimDisk()));
                 case 5 -> world.machines.stream().filter(m -> m.member() == null)
@@ -288,13 +289,7 @@ public final class RepairSimulation {
 
     private void await(String what, BooleanSupplier condition) {
         if (!passUntil(RECOVERY_NANOS, condition)) {
-            throw new RepairWorld.BrokenInvariant("RECOVERY",
-                    "the cluster does not get " + what + ": " + world.machines.stream().map(RepairSimulation::describe).toList());
+            throw new RepairWorld.BrokenInvariant("RECOVERY", "the cluster does not get " + what);
         }
-    }
-
-    private static String describe(RepairMachine machine) {
-        RepairMember member = machine.member();
-        return machine.plan.name() + ": " + (member == null ? machine.waiting() : member.turns.status() + " " + member.turns.conf());
     }
 }

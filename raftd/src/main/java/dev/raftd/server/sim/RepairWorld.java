@@ -14,7 +14,6 @@ import dev.raftd.server.sim.SimulationResult.Violation;
 import dev.raftd.server.storage.LogConfig;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +54,7 @@ final class RepairWorld {
 
     final EventQueue events = new EventQueue();
     final Coverage coverage = new Coverage();
+    final EventTrace trace = new EventTrace(true, events);
     final SeededRandom random;
     final ReplicaConfig.ReplicaLimits limits;
     final List<RepairMachine> machines = new ArrayList<>();
@@ -97,12 +98,17 @@ final class RepairWorld {
         try {
             play.run();
         } catch (BrokenInvariant e) {
-            violation = new Violation(e.invariant, String.valueOf(e.getMessage()), events.nowNanos(), List.of());
+            violation = violation(e.invariant, String.valueOf(e.getMessage()));
         } catch (RuntimeException | Error e) {
-            violation = new Violation("NO_BUG", e + " at " + Arrays.stream(e.getStackTrace()).limit(6).toList(), events.nowNanos(),
-                    List.of());
+            violation = violation("NO_BUG", ErrorText.withStackTrace(e instanceof AssertionError && e.getCause() != null ? e.getCause() : e));
         }
         return new SimulationResult(seed, violation, events.steps(), events.nowNanos(), events.hash(), coverage.counts());
+    }
+
+    private Violation violation(String invariant, String detail) {
+        LongFunction<RepairMachine> machine = number -> machines.get((int) number - 1);
+        return new Violation(invariant, detail, events.nowNanos(), List.of(),
+                trace.lastSteps(number -> machine.apply(number).plan.name(), number -> machine.apply(number).describe()));
     }
 
     /// Forgets what the members did, because all of them start again from other data.
@@ -163,7 +169,16 @@ final class RepairWorld {
     }
 
     void loseMessages(int percent) {
+        if (percent != lossPercent) {
+            trace.line(0, "the network loses " + percent + " % of the messages");
+        }
         lossPercent = percent;
+    }
+
+    /// Moves a machine to the smaller side of the partition.
+    void separate(RepairMachine machine) {
+        trace.line(0, machine.plan.name() + " is cut off");
+        separated.add(machine.plan.peerUrl());
     }
 
     boolean isConnected(RepairMachine a, RepairMachine b) {
@@ -188,10 +203,11 @@ final class RepairWorld {
     /// A second start of an id on a new directory would forget votes and entries. For a founder, it would also create a second cluster.
     void started(RepairMachine machine, StartStep.RunMember run, boolean isNewDirectory) {
         coverage.hit("start: " + run.kind());
+        machine.trace("starts with the id " + run.id() + ": " + run.kind());
         check(startedIds.add(run.id()) || !isNewDirectory, "ID_REUSED",
-                machine.plan.name() + " starts as " + run + " on an empty volume, but that id has run before");
-        check(clusterId != 0, "NO_FOUNDING", machine.plan.name() + " starts as " + run + ", although there is an archive");
-        check(run.clusterId() == clusterId, "SECOND_CLUSTER", machine.plan.name() + " starts as " + run);
+                machine.plan.name() + " starts with the id " + run.id() + " on an empty volume, but that id has run before");
+        check(clusterId != 0, "NO_FOUNDING", machine.plan.name() + " starts with the id " + run.id() + ", although there is an archive");
+        check(run.clusterId() == clusterId, "SECOND_CLUSTER", machine.plan.name() + " starts in the cluster " + run.clusterId());
     }
 
     void answered(RepairMember leader, RepairAnswer answer) {
@@ -213,8 +229,9 @@ final class RepairWorld {
         if (copy != null) {
             copy.observe(member);
         }
-        check(hashes.computeIfAbsent(store.appliedIndex(), _ -> store.hash()) == store.hash(), "SAME_STORE",
-                "two members have different stores at index " + store.appliedIndex());
+        if (hashes.computeIfAbsent(store.appliedIndex(), _ -> store.hash()) != store.hash()) {
+            throw new BrokenInvariant("SAME_STORE", "two members have different stores at index " + store.appliedIndex());
+        }
         for (MemberInfo info : store.members().values()) {
             if (info.id() > founderCount && !admissions.containsKey(info.id())) {
                 admitted(info, store);

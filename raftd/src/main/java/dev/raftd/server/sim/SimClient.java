@@ -161,7 +161,7 @@ final class SimClient {
             process.read(op.serializable, answer -> world.events.after(delay(), () -> readAnswered(op, process, answered, answer)));
         } else {
             RequestId id = op.idempotencyKey == null ? null : new RequestId.IdempotencyKey(op.idempotencyKey);
-            process.requests().write(world.users.root(), command, id, answer -> reply(process, answered, () -> written(op, answer)));
+            process.requests().write(world.users.root(), command, id, answer -> reply(process, answered, () -> written(op, process, answer)));
         }
         process.wakeLoop();
     }
@@ -201,10 +201,10 @@ final class SimClient {
         }
     }
 
-    private void written(ClientOperation op, Result<WriteResponse> answer) {
+    private void written(ClientOperation op, SimProcess process, Result<WriteResponse> answer) {
         switch (answer) {
             case Result.Ok<WriteResponse> ok -> {
-                world.rules.stores.written(ok.value(), op.acknowledgedBefore);
+                world.rules.stores.written(process, ok.value(), op.acknowledgedBefore);
                 lastRevision = ok.value().revision();
                 world.coverage.hit("write acknowledged");
                 done(op, operation -> world.records.writeCompleted(operation, ok.value()));

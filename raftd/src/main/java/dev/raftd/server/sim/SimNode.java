@@ -231,7 +231,7 @@ final class SimNode {
 
     /// Called when the process stops because of an error.
     void failed(Throwable cause) {
-        world.trace.line(id, "ends: " + cause);
+        world.trace.line(id, "ends: " + ErrorText.of(cause));
         boolean isCorrupt = cause instanceof StorageException e && e.code() == StorageException.StorageFault.CORRUPT;
         if (isCorrupt && process != null && process.wasReadCorrupted()) {
             world.coverage.hit("corrupted read detected");

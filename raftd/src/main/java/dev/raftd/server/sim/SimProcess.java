@@ -7,6 +7,7 @@ import dev.raftd.server.incarnation.IncarnationHistory;
 import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.PeerProbe;
+import dev.raftd.server.replica.CommitListener;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.ReplicaConfig;
 import dev.raftd.server.replica.ReplicaTurns;
@@ -160,6 +161,7 @@ final class SimProcess {
         Watches watchService = new Watches(created::store, this::queueWatchTask);
         created.listen(watchService);
         watches = watchService;
+        created.listen(new CommitObserver());
         turns = new ReplicaTurns(created);
         if (turns.store().appliedIndex() > recovered.snapshot().index()) {
             world.coverage.hit("started from the index file");
@@ -167,6 +169,21 @@ final class SimProcess {
         observe(() -> world.rules.started(this));
         wakeLoop();
         wakeWriter();
+    }
+
+    /// Shows commits to the rules before the member acts on them. It can answer a client and then stop, all within one turn.
+    private final class CommitObserver implements CommitListener {
+        @Override
+        public void committed(long index, long earliestMillis, long latestMillis) {
+            if (turns != null && index > world.rules.logs.committed().last()) {
+                observe(() -> world.rules.logs.check(SimProcess.this));
+            }
+        }
+
+        @Override
+        public void applied(long index, long revision, long hash) {
+            // the stores are compared after the turn
+        }
     }
 
     static String url(long id) {

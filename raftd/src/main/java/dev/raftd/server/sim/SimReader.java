@@ -60,7 +60,7 @@ final class SimReader {
         leader.requests().write(world.users.root(), put, null, (Result<WriteResponse> answer) -> {
             if (answer instanceof Result.Ok<WriteResponse> ok) {
                 afterThisTurn(() -> {
-                    world.rules.stores.written(ok.value(), before);
+                    world.rules.stores.written(leader, ok.value(), before);
                     world.records.writeCompleted(operation, ok.value());
                     acknowledged.run();
                 });

@@ -33,14 +33,22 @@ public final class Simulation {
     }
 
     private SimulationResult run() {
+        try {
+            play();
+        } catch (RuntimeException | Error e) {
+            world.violated(Rule.NO_BUG, ErrorText.withStackTrace(e));
+        }
+        return new SimulationResult(world.seed, world.violation(), world.events.steps(), world.events.nowNanos(), world.events.hash(),
+                world.coverage.counts());
+    }
+
+    private void play() {
         begin();
         world.events.run(world.parameters.faultNanos(world.options), () -> true);
         boolean recovered = !world.events.isStopped() && new RecoveryPhase(world, nemesis, clients, watchers).run();
         if (!world.events.isStopped()) {
             new FinalChecks(world).run(recovered);
         }
-        return new SimulationResult(world.seed, world.violation(), world.events.steps(), world.events.nowNanos(), world.events.hash(),
-                world.coverage.counts());
     }
 
     private void begin() {

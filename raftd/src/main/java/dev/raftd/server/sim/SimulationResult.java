@@ -23,9 +23,30 @@ public record SimulationResult(long seed, @Nullable Violation violation, long st
     /// @param detail     a sentence with the observed values
     /// @param nanos      virtual time of the violation
     /// @param lastEvents the last events of each member, if they were traced
-    public record Violation(String invariant, String detail, long nanos, List<String> lastEvents) {
+    /// @param lastSteps  the same in brief, and the last faults
+    public record Violation(String invariant, String detail, long nanos, List<String> lastEvents, List<LastSteps> lastSteps) {
+        public Violation(String invariant, String detail, long nanos, List<String> lastEvents) {
+            this(invariant, detail, nanos, lastEvents, List.of());
+        }
+
         public Violation {
             lastEvents = List.copyOf(lastEvents);
+            lastSteps = List.copyOf(lastSteps);
         }
     }
+
+    /// What a member did before a violation.
+    ///
+    /// @param member its name in the violation's detail; empty for the injected faults
+    /// @param state  its role and indexes at the violation
+    /// @param steps  oldest first
+    public record LastSteps(String member, String state, List<TracedStep> steps) {
+        public LastSteps {
+            steps = List.copyOf(steps);
+        }
+    }
+
+    /// @param nanos when the step last occurred
+    /// @param times how often it has occurred among the last steps
+    public record TracedStep(long nanos, String text, int times) {}
 }

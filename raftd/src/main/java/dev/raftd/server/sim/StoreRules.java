@@ -213,7 +213,7 @@ final class StoreRules {
         ConfState known = confs.putIfAbsent(index, conf);
         if (known != null && !known.equals(conf)) {
             world.violated(Rule.CONFIGURATION,
-                    "at index " + index + " member " + process.id() + " has " + conf + ", but another member had " + known);
+                    "at index " + index + " member " + process.id() + " has " + StateText.of(conf) + ", but another member had " + StateText.of(known));
         }
         if (known == null) {
             Map.Entry<Long, ConfState> before = confs.lowerEntry(index);
@@ -239,14 +239,13 @@ final class StoreRules {
     /// Called when a client receives a success response for a write.
     ///
     /// @param before the acknowledged index when the request was sent
-    void written(WriteResponse response, long before) {
+    void written(SimProcess process, WriteResponse response, long before) {
         long term = world.rules.logs.committed().term(response.index());
-        world.check(term == response.term(), Rule.ACKNOWLEDGED, "a write at %d/%d is acknowledged, but the committed entry has term %d",
-                response.term(),
-                response.index(), term);
+        world.check(term == response.term(), Rule.ACKNOWLEDGED, "member %d acknowledges a write at %d/%d, which is not committed",
+                process.id(), response.term(), response.index());
         world.check(response.index() > before, Rule.ACKNOWLEDGED,
-                "a write at index %d is acknowledged, but index %d was acknowledged before it started",
-                response.index(), before);
+                "member %d acknowledges a write at index %d, but index %d was acknowledged before it started",
+                process.id(), response.index(), before);
         acknowledged = Math.max(acknowledged, response.index());
     }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The state shared by the parts of a simulation.
@@ -48,14 +49,20 @@ final class World {
     /// Records a violation. The first one ends the run.
     void violated(Rule rule, String detail) {
         if (violation == null) {
-            violation = new Violation(rule.name(), detail, events.nowNanos(), trace.last());
+            violation = new Violation(rule.name(), detail, events.nowNanos(), trace.last(),
+ trace.lastSteps(id -> "member " + id, this::describe));
             events.stop();
         }
     }
 
+    private String describe(long id) {
+        SimProcess process = node(id).process();
+        return process != null && process.isServing() ? StateText.of(process.turns()) : Nemesis.role(node(id));
+    }
+
     void check(boolean holds, Rule rule, String format, Object... arguments) {
         if (!holds) {
-            violated(rule, String.format(Locale.ROOT, format, arguments));
+            violated(rule, String.format(Locale.ROOT, format, Stream.of(arguments).map(StateText::ofArgument).toArray()));
         }
     }
 
