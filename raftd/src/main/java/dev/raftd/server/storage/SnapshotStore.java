@@ -439,6 +439,16 @@ public final class SnapshotStore {
         }
     }
 
+    /// A leader can send a snapshot again after this member has installed it. Replacing the file would not free its space while the
+    /// store reads values from it, and would hide those values from the scrub.
+    private synchronized boolean renameUnlessInUse(String temporary, Info info) throws IOException {
+        boolean isInUse = withReaders.contains(info.file()) && infos.stream().anyMatch(i -> i.file().equals(info.file()));
+        if (!isInUse) {
+            disk.rename(temporary, info.file());
+        }
+        return !isInUse;
+    }
+
     /// A snapshot file that has no final name yet.
     final class UnfinishedSnapshot {
         private final String name;
@@ -507,7 +517,10 @@ public final class SnapshotStore {
                 SnapshotMetadata metadata = verify();
                 Info info = new Info(metadata, source == SnapshotSource.RECEIVED,
                         isIndex ? SnapshotFormat.INDEX_NAME : SnapshotFormat.name(metadata, source), file.size());
-                disk.rename(name, info.file());
+                if (!renameUnlessInUse(name, info)) {
+                    close();
+                    return metadata;
+                }
                 DiskIo.syncDirectory(disk);
                 done = true;
                 file.close();
