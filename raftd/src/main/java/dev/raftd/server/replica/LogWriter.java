@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 ///     mark a snapshot  ─┴─> queue ─> runOnce: append…, one sync ─┴─> responses to others ────> listener.send ────> transport
 ///
 /// If only the commit index advanced, the sync is delayed until the next write or until the log is idle: no response depends on the
-/// commit index, so losing it in a crash is safe. Such a message does not even wake the log writer before the next tick.
+/// commit index, so losing it in a crash is safe. Such a message does not even wake the log writer before the next tick. The
+/// exception is the commit of a membership change; see [#enqueueSync].
 ///
 /// On a full disk, entries and everything queued after them wait for space, while votes and snapshot records are written ahead of them.
 ///
@@ -66,6 +67,9 @@ final class LogWriter {
 
     private sealed interface StorageWork {
         record Append(Message message) implements StorageWork {}
+
+        /// Makes everything before it durable, including the commit index.
+        record Sync() implements StorageWork {}
 
         /// Only wakes up the log writer.
         record Wake() implements StorageWork {}
@@ -113,6 +117,7 @@ final class LogWriter {
     private volatile @Nullable Throwable preparationFailure;
     private boolean full;
     private boolean batchCounted;
+    private boolean isSyncRequested;
     private volatile long writesStarted;
     private volatile boolean busy;
 
@@ -168,6 +173,11 @@ final class LogWriter {
     void enqueueResponses(List<Message> responses) {
         enqueueAndWake(new StorageWork.Append(Message.builder(MessageType.MSG_STORAGE_APPEND).from(self).to(LocalNodes.APPEND_THREAD)
                 .responses(responses).build()));
+    }
+
+    /// Syncs the queued commit index without waiting for the next write.
+    void enqueueSync() {
+        enqueueAndWake(new StorageWork.Sync());
     }
 
     /// The highest term that is durable. Any thread.
@@ -251,6 +261,7 @@ final class LogWriter {
             return diskFull();
         }
         batchCounted = false;
+        isSyncRequested = false;
         while (!backlog.isEmpty()) {
             // a snapshot stays in the backlog until everything before it is durable
             if (backlog.getFirst() instanceof StorageWork.Append a && a.message.snapshot() != null && !flush(true)) {
@@ -258,7 +269,7 @@ final class LogWriter {
             }
             handle(backlog.removeFirst());
         }
-        if (!flush(false)) {
+        if (!flush(isSyncRequested)) {
             return diskFull();
         }
         preallocate();
@@ -332,6 +343,7 @@ final class LogWriter {
         switch (work) {
             case StorageWork.Append w -> append(w.message);
             case StorageWork.Wake w -> {}
+            case StorageWork.Sync _ -> isSyncRequested = true;
             case StorageWork.CompactionMark w -> {
                 // a snapshot installed meanwhile may be newer
                 if (w.metadata.index() > log.snapshot().metadata().index()) {

@@ -600,8 +600,13 @@ final class ReadyProcessor implements ReadyHandler {
         parts.instruments.loop().applying(entries.getFirst().index());
         StoreState before = view.store();
         List<ApplyResult> results = applier.apply(entries);
+        boolean changesMembers = entries.stream().anyMatch(e -> e.type() != EntryType.NORMAL);
+        if (changesMembers) {
+            // a crash must not bring back the earlier configuration, whose quorum may need a member that no longer exists
+            storage.writer.enqueueSync();
+        }
         // update the peers after any configuration change, even one that only changes a member's URL
-        publish(entries.stream().anyMatch(e -> e.type() != EntryType.NORMAL));
+        publish(changesMembers);
         upkeep.applied(before, view.store());
         journeys.applied(entries);
         for (CommitClock commitClock : commitClocks) {
