@@ -95,6 +95,11 @@ public final class KnownPeers {
         };
     }
 
+    /// Senders outside the configuration may fill only half of the table, so that they cannot lock members out.
+    public boolean hasRoomForGuest(long sender) {
+        return incarnations.size() < MEMBERS_MAX / 2 || incarnations.containsKey(sender);
+    }
+
     /// Whether this incarnation is already stored, so that no write is needed.
     public boolean isStored(long sender, Incarnation incarnation) {
         return incarnation.equals(incarnations.get(sender));

@@ -15,14 +15,12 @@ import dev.raftd.server.kv.Write;
 import dev.raftd.server.replica.CommandResult;
 import dev.raftd.server.reply.Result;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /// The last phase of a run. First, a quorum is healed and must serve requests. Then all members are healed and must converge. Finally,
 /// a fault is injected into one member, and the others must not be affected. [FailoverCheck] precedes that fault.
@@ -250,18 +248,7 @@ final class RecoveryPhase {
                 members.add(process);
             }
         }
-        Set<Long> ids = members.stream().map(SimProcess::id).collect(Collectors.toSet());
-        members.removeIf(member -> hasOutdatedMembership(member, ids));
         return members;
-    }
-
-    /// Whether all the peers that a member knows were replaced while it was away. Such a member cannot find the cluster any more.
-    private boolean hasOutdatedMembership(SimProcess process, Set<Long> members) {
-        boolean outdated = members.size() > 1 && Collections.disjoint(process.transport().knownMembers(), members);
-        if (outdated) {
-            world.coverage.hit("member whose known members were all replaced");
-        }
-        return outdated;
     }
 
     private String findLeadershipProblem(List<SimNode> nodes) {

@@ -55,6 +55,8 @@ final class RepairMember implements Transport {
     private final @Nullable CopyDriver driver;
     private final Map<Long, Long> heardNanos = new TreeMap<>();
     private Map<Long, String> peerUrls = Map.of();
+    /// The senders that this member has accepted, whether it knows them or not.
+    private final Map<Long, String> senderUrls = new TreeMap<>();
     private MemberView traced;
 
     RepairMember(RepairWorld world, RepairMachine machine, DataDir dir, Recovery.Recovered recovered, Bootstrap bootstrap) {
@@ -172,22 +174,29 @@ final class RepairMember implements Transport {
         if (receiver == null || receiver.id != expectedId || receiver.clusterId != clusterId) {
             return false;
         }
+        boolean isConfigured = peerUrls.containsKey(expectedId);
         if (receiver.replica.isRemoved(id)) {
-            replica.removalConfirmedBy(expectedId);
+            if (isConfigured) {
+                replica.removalConfirmedBy(expectedId);
+            }
             return false;
         }
         HandshakeVerdict verdict = receiver.known.checkAndStore(id, known.self(), known.of(expectedId), receiver.replica::isRemoved);
         boolean hasLostData = verdict == HandshakeVerdict.SENDER_DATA_MISSING || verdict == HandshakeVerdict.SENDER_DATA_ROLLED_BACK;
-        if (hasLostData && equals(machine.member())) {
+        if (hasLostData && isConfigured && equals(machine.member())) {
             machine.lostData(verdict == HandshakeVerdict.SENDER_DATA_MISSING ? SelfRepair::otherDirectory : SelfRepair::rolledBack);
         }
         receiver.replica.peerSupports(id, levelMax);
+        if (verdict == HandshakeVerdict.ACCEPTED && peerUrls.containsKey(id)) {
+            receiver.senderUrls.put(id, machine.plan.peerUrl());
+        }
         return verdict == HandshakeVerdict.ACCEPTED;
     }
 
     @Override
     public void members(Map<Long, String> urls) {
         peerUrls = new TreeMap<>(urls);
+        senderUrls.keySet().removeIf(peer -> replica.isRemoved(peer));
     }
 
     @Override
@@ -199,7 +208,7 @@ final class RepairMember implements Transport {
     public void send(Message message) {
         boolean isSnapshot = message.type() == MessageType.MSG_SNAP;
         boolean[] hasArrived = {false};
-        world.send(machine, peerUrls.getOrDefault(message.to(), ""), to -> {
+        world.send(machine, peerUrls.getOrDefault(message.to(), senderUrls.getOrDefault(message.to(), "")), to -> {
             if (isAccepted(to, message.to())) {
                 RepairMember receiver = Objects.requireNonNull(to.member());
                 hasArrived[0] = (!isSnapshot || copySnapshot(message, receiver)) && receiver.replica.received(message);

@@ -145,11 +145,12 @@ final class SimLink {
     }
 
     private void rejected(MemoryPort.OpenedConnection opening, int attemptId) {
-        if (!isClosed() && opening.isRemoved()) {
+        boolean counts = !isClosed() && port.isConfigured(peer);
+        if (counts && opening.isRemoved()) {
             from.run(() -> from.transport().removed(peer));
-        } else if (!isClosed() && opening.isDataMissing()) {
+        } else if (counts && opening.isDataMissing()) {
             from.run(() -> from.transport().dataMissing(peer));
-        } else if (!isClosed() && opening.isDataRolledBack()) {
+        } else if (counts && opening.isDataRolledBack()) {
             from.run(() -> from.transport().dataRolledBack(peer));
         }
         world.coverage.hit("connection rejected: " + opening.refusal());

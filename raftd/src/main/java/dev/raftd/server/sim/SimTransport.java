@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,11 +31,7 @@ final class SimTransport implements Transport, ClusterView {
     private final MemoryPort port;
     private final TreeMap<Long, SimLink> links = new TreeMap<>();
     private final List<SimConnection> accepted = new ArrayList<>();
-    private final TreeMap<Long, String> reportedByPeers = new TreeMap<>();
-    private Map<Long, String> memberUrls = Map.of();
     private @Nullable SimConnection feeding;
-    private final TreeSet<Long> unknownSenders = new TreeSet<>();
-    private boolean querying;
     private final ArrayDeque<Runnable> waitingConnections = new ArrayDeque<>();
     private boolean opening;
     private boolean silent;
@@ -55,23 +50,20 @@ final class SimTransport implements Transport, ClusterView {
 
     @Override
     public void members(Map<Long, String> peerUrls) {
-        memberUrls = Map.copyOf(peerUrls);
-        reportedByPeers.keySet().removeIf(id -> memberUrls.containsKey(id) || replica.isRemoved(id));
+        port.members(peerUrls);
         connect();
     }
 
     private void connect() {
-        TreeMap<Long, String> all = new TreeMap<>(reportedByPeers);
-        all.putAll(memberUrls);
-        port.members(all);
+        Set<Long> all = port.peerIds();
         links.entrySet().removeIf(e -> {
-            if (!all.containsKey(e.getKey())) {
+            if (!all.contains(e.getKey())) {
                 e.getValue().close();
                 return true;
             }
             return false;
         });
-        for (long id : all.keySet()) {
+        for (long id : all) {
             if (id != process.id() && !links.containsKey(id)) {
                 SimLink link = new SimLink(world, process, port, id);
                 links.put(id, link);
@@ -144,14 +136,6 @@ final class SimTransport implements Transport, ClusterView {
         }
     }
 
-    /// The peers that this member can ask about an unknown sender.
-    Set<Long> knownMembers() {
-        Set<Long> known = new TreeSet<>(memberUrls.keySet());
-        known.addAll(reportedByPeers.keySet());
-        known.remove(process.id());
-        return known;
-    }
-
     /// Whether a snapshot may have replaced the store, so that earlier changes are no longer available.
     boolean hasReceivedSnapshot() {
         return receivedSnapshot;
@@ -168,8 +152,9 @@ final class SimTransport implements Transport, ClusterView {
     void open(MemoryPort.Hello hello, long snapshotBytes, Runnable disconnect, Consumer<MemoryPort.OpenedConnection> opened) {
         waitingConnections.add(() -> {
             MemoryPort.OpenedConnection result = port.open(hello, snapshotBytes, disconnect);
-            if (result.isUnknownMember()) {
-                queryMembers(hello.from());
+            if (result.inbound() != null && !port.isConfigured(hello.from())) {
+                world.coverage.hit("unknown member admitted");
+                connect();
             }
             if (result.inbound() != null) {
                 replica.peerSupports(hello.from(), world.formats.features(hello.from()).levelMax());
@@ -236,39 +221,6 @@ final class SimTransport implements Transport, ClusterView {
         @Override
         public void snapshotSent(long peer, boolean ok) {
             SimTransport.this.snapshotSent(peer, ok);
-        }
-    }
-
-    /// Asks the known members about an unknown sender, which they may have added.
-    private void queryMembers(long id) {
-        unknownSenders.add(id);
-        if (querying) {
-            return;
-        }
-        querying = true;
-        Set<Long> queried = Set.copyOf(unknownSenders);
-        unknownSenders.clear();
-        for (long member : knownMembers()) {
-            world.net.path(process.id(), member).travel(() -> query(member, queried));
-        }
-        world.events.after(200_000_000, () -> querying = false);
-    }
-
-    private void query(long member, Set<Long> ids) {
-        SimProcess queried = world.node(member).process();
-        if (queried == null || !queried.isServing() || queried.node().isPaused()) {
-            return;
-        }
-        MembersResponse members = queried.replica().membersNow();
-        members.members().stream().filter(m -> ids.contains(m.id()))
-                .forEach(m -> world.net.path(member, process.id()).travel(() -> process.run(() -> confirm(m.id(), m.peerUrl()))));
-    }
-
-    private void confirm(long id, String url) {
-        if (!memberUrls.containsKey(id) && !replica.isRemoved(id)) {
-            world.coverage.hit("unknown member confirmed");
-            reportedByPeers.put(id, url);
-            connect();
         }
     }
 

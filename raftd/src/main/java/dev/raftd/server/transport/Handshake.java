@@ -3,8 +3,12 @@ package dev.raftd.server.transport;
 import dev.raftd.MemberIds;
 import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.incarnation.IncarnationHistory;
+import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.kv.FormatLevel;
 import io.netty.handler.codec.http.HttpHeaders;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -20,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// @param sequence sequence number of this request within the sender's incarnation
 /// @param known    the receiver's incarnation as known to the sender, null if none
 /// @param level    the highest [FormatLevel] that the sender supports
+/// @param url      the sender's peer URL; empty if it does not know it, or runs release 0.4.0 or an earlier one
 record Handshake(int version, String clusterId, long from, long to, IncarnationHistory history, long sequence,
-        @Nullable Incarnation known, int level) {
+        @Nullable Incarnation known, int level, String url) {
     static final int VERSION = 1;
     /// Stands for the protocol of release 77fb2349. That release also sends version 1, but names its headers differently.
     private static final int LEGACY_VERSION = 0;
@@ -34,13 +39,14 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
     private static final String NUMBER_HEADER = "Raftd-Number";
     private static final String KNOWN_HEADER = "Raftd-Known-Incarnation";
     private static final String LEVEL_HEADER = "Raftd-Format-Level";
+    private static final String URL_HEADER = "Raftd-Peer-Url";
     private static final String LEGACY_INCARNATION_HEADER = "Raftd-Life";
     private static final Pattern START_IDS = Pattern.compile("[0-9a-f]{16}(,[0-9a-f]{16})*");
     private static final Pattern INCARNATION = Pattern.compile("([0-9a-f]{16})/(\\d{1,18})/([0-9a-f]{16})");
 
     /// A handshake at the level of release cf918151, which sends no level.
     Handshake(int version, String clusterId, long from, long to, IncarnationHistory history, long sequence, @Nullable Incarnation known) {
-        this(version, clusterId, from, to, history, sequence, known, FormatLevel.BASE);
+        this(version, clusterId, from, to, history, sequence, known, FormatLevel.BASE, "");
     }
 
     Headers headers() {
@@ -59,6 +65,10 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
         if (known != null) {
             headers.add(KNOWN_HEADER, formatIncarnation(known));
         }
+        if (!url.isEmpty()) {
+            // the path of a Unix domain socket may have any characters
+            headers.add(URL_HEADER, URLEncoder.encode(url, StandardCharsets.UTF_8));
+        }
         return headers.build();
     }
 
@@ -70,8 +80,9 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
             Incarnation current = incarnation(headers, isLegacy ? LEGACY_INCARNATION_HEADER : INCARNATION_HEADER);
             Incarnation known = headers.contains(KNOWN_HEADER) ? incarnation(headers, KNOWN_HEADER) : null;
             int level = headers.contains(LEVEL_HEADER) ? Integer.parseInt(singleValue(headers, LEVEL_HEADER)) : FormatLevel.BASE;
+            String url = headers.contains(URL_HEADER) ? URLDecoder.decode(singleValue(headers, URL_HEADER), StandardCharsets.UTF_8) : "";
             return new Handshake(version, singleValue(headers, CLUSTER_HEADER), number(headers, FROM_HEADER), number(headers, TO_HEADER),
-                    new IncarnationHistory(current, previousIds(headers)), number(headers, NUMBER_HEADER), known, level);
+                    new IncarnationHistory(current, previousIds(headers)), number(headers, NUMBER_HEADER), known, level, url);
         } catch (IllegalArgumentException e) {
             return null;
         }
@@ -124,7 +135,7 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
 
     /// Why the sender is rejected; null if it is accepted. The cluster is checked first, because ids are meaningless across clusters.
     @Nullable
-    HandshakeRefusal refusal(TransportConfig self, PeerUrls peers, ClusterView view) {
+    HandshakeRefusal refusal(TransportConfig self, PeerUrls peers, ClusterView view, KnownPeers knownPeers) {
         String sender = MemberIds.member(from);
         String receiver = "this is " + MemberIds.member(self.id());
         if (version == LEGACY_VERSION) {
@@ -146,11 +157,16 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
         if (from == self.id()) {
             return new HandshakeRefusal(PeerRejection.OWN_ID, "the sender has the same id as this member, " + Long.toUnsignedString(from));
         }
-        if (peers.isMember(from)) {
+        if (peers.isMember(from) || mayBeGuest(view, knownPeers)) {
             return null;
         }
         return view.isRemovedDurably(from)
                 ? new HandshakeRefusal(PeerRejection.MEMBER_REMOVED, "the sender is " + sender + ", which was removed")
                 : new HandshakeRefusal(PeerRejection.UNKNOWN_MEMBER, "the sender is " + sender + ", which is not a known member");
+    }
+
+    /// Refusing an unknown id would protect nothing, because the sender could also claim a known one. Ids above 2^63-1 are no member's.
+    private boolean mayBeGuest(ClusterView view, KnownPeers knownPeers) {
+        return from > 0 && !view.isRemoved(from) && PeerUrl.parse(url) != null && knownPeers.hasRoomForGuest(from);
     }
 }

@@ -38,10 +38,8 @@ public final class HttpTransport implements Transport, AutoCloseable {
     private final PartialSnapshots partials = new PartialSnapshots();
     private final PeerNotices notices = new PeerNotices();
     private final AtomicLong handshakes = new AtomicLong();
-    /// Peer URLs from the local configuration.
-    private Map<Long, String> configuredUrls = Map.of();
-    /// URLs of peers that other members reported, but that are not in the local configuration yet.
-    private final Map<Long, String> reportedUrls = new HashMap<>();
+    /// Guarded by itself. The event loop takes this lock, so its holder must not wait for that loop.
+    private final PeerDirectory directory;
     /// Replaced as a whole; only [#updateLinks] writes it.
     private volatile Map<Long, PeerLink> links = Map.of();
     private volatile PeerUrls peers;
@@ -57,12 +55,13 @@ public final class HttpTransport implements Transport, AutoCloseable {
         this.view = view;
         this.knownPeers = knownPeers;
         metrics = new PeerMetrics(registry);
-        peers = new PeerUrls(config.id(), Map.of());
+        directory = new PeerDirectory(config.id(), view::isRemoved);
+        peers = directory.peers();
         server = new PeerServer(
                 new PeerServerContext(config, () -> peers, new LocalReplica(receiver, snapshots, view), metrics,
                         new PeerStreams(streams, snapshotStreams, partials),
                         new SenderChecks(knownPeers, notices, this::accepted, this::heard, peer -> links.get(peer),
-                                new UnknownPeerLookup(config, dialer, this::addReported))));
+                                new UnknownPeerLookup(config, dialer, this::addGuest), this::addGuest)));
     }
 
     /// Listens for peers on an address; see [SecurablePort#bind]. Messages can be sent before that.
@@ -76,19 +75,21 @@ public final class HttpTransport implements Transport, AutoCloseable {
     }
 
     @Override
-    public synchronized void members(Map<Long, String> peerUrls) {
-        configuredUrls = Map.copyOf(peerUrls);
-        reportedUrls.keySet().removeIf(id -> configuredUrls.containsKey(id) || view.isRemoved(id));
-        updateLinks();
+    public void members(Map<Long, String> peerUrls) {
+        synchronized (directory) {
+            directory.configure(peerUrls);
+            updateLinks();
+        }
     }
 
-    /// Adds a peer that is not in the local configuration yet; see [UnknownPeerLookup].
-    private synchronized void addReported(long id, String url) {
-        if (configuredUrls.containsKey(id) || view.isRemoved(id) || PeerUrl.parse(url) == null) {
-            return;
+    private void addGuest(long id, String url) {
+        synchronized (directory) {
+            if (directory.addGuest(id, url)) {
+                LOG.info("accepting member {} at {}, which this member's log does not list yet", Long.toUnsignedString(id),
+                        PeerUrl.parse(url));
+                updateLinks();
+            }
         }
-        reportedUrls.put(id, url);
-        updateLinks();
     }
 
     /// Creates missing links and closes those of former members. A URL from the log may be invalid; then this member continues without that
@@ -97,11 +98,9 @@ public final class HttpTransport implements Transport, AutoCloseable {
         if (closed) {
             return;
         }
-        Map<Long, String> all = new HashMap<>(reportedUrls);
-        all.putAll(configuredUrls);
-        peers = new PeerUrls(config.id(), all);
+        peers = directory.peers();
         Map<Long, PeerLink> next = new HashMap<>();
-        all.forEach((id, text) -> {
+        peers.urls().forEach((id, text) -> {
             PeerUrl url = PeerUrl.parse(text);
             if (id != config.id() && url != null) {
                 next.put(id, link(id, url));
@@ -126,7 +125,8 @@ public final class HttpTransport implements Transport, AutoCloseable {
             return current;
         }
         PeerLink link = new PeerLink(
-                new PeerLinkContext(id, url, dialer, config.limits(), this::handshake, receiver, snapshots, view, metrics));
+                new PeerLinkContext(id, url, dialer, config.limits(), this::handshake, receiver, snapshots, view, metrics,
+ () -> peers.isConfigured(id)));
         link.start();
         link.startTimer();
         return link;
@@ -134,7 +134,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
 
     private Handshake handshake(long peer) {
         return new Handshake(Handshake.VERSION, config.clusterId(), config.id(), peer, knownPeers.self(), handshakes.incrementAndGet(),
-                knownPeers.of(peer), receiver.supportedLevel());
+                knownPeers.of(peer), receiver.supportedLevel(), peers.ownUrl());
     }
 
     @Override
@@ -169,7 +169,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
 
     @Override
     public List<Evidence.Link> links() {
-        return new TreeMap<>(links).entrySet().stream()
+        return new TreeMap<>(links).entrySet().stream().filter(e -> !peers.guests().contains(e.getKey()))
                 .map(e -> e.getValue().evidence(notices.exit(e.getKey()), notices.shortage(e.getKey()),
                         notices.exits(e.getKey(), System.nanoTime())))
                 .toList();
@@ -197,9 +197,11 @@ public final class HttpTransport implements Transport, AutoCloseable {
     }
 
     /// Closes all outgoing connections without waiting. Queued messages are dropped.
-    public synchronized void disconnect() {
-        closed = true;
-        links.values().forEach(PeerLink::close);
+    public void disconnect() {
+        synchronized (directory) {
+            closed = true;
+            links.values().forEach(PeerLink::close);
+        }
     }
 
     /// Closes all connections. Queued messages are dropped.

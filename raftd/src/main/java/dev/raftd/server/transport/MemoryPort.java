@@ -4,6 +4,7 @@ import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.Snapshot;
 import dev.raftd.server.incarnation.KnownPeers.HandshakeVerdict;
 import dev.raftd.server.incarnation.KnownPeers;
+import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.replica.Transport.MessageReceiver;
 import dev.raftd.server.replica.Transport.Snapshots;
 import dev.raftd.server.transport.ActiveStreams.PeerStream;
@@ -15,6 +16,8 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import okio.Buffer;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +68,7 @@ public final class MemoryPort {
     private final ActiveStreams snapshotStreams = new ActiveStreams();
     private final FrameWriter writer = new FrameWriter();
     private final Buffer buffer = new Buffer();
+    private final PeerDirectory directory;
     private PeerUrls peers;
     private long handshakes;
 
@@ -74,21 +78,33 @@ public final class MemoryPort {
         this.receiver = receiver;
         this.files = files;
         this.view = view;
-        peers = new PeerUrls(config.id(), Map.of());
+        directory = new PeerDirectory(config.id(), view::isRemoved);
+        peers = directory.peers();
     }
 
     /// Replaces the list of members.
     public void members(Map<Long, String> urls) {
-        peers = new PeerUrls(config.id(), urls);
+        directory.configure(urls);
+        peers = directory.peers();
         streams.retain(peers::isMember);
         snapshotStreams.retain(peers::isMember);
+    }
+
+    /// The members and the guests.
+    public SortedSet<Long> peerIds() {
+        return new TreeSet<>(peers.urls().keySet());
+    }
+
+    /// Whether a peer is a member and no guest, so that its answer may stop this member.
+    public boolean isConfigured(long peer) {
+        return peers.isConfigured(peer);
     }
 
     // sending
 
     public Hello hello(long peer) {
         return new Hello(new Handshake(Handshake.VERSION, config.clusterId(), config.id(), peer, knownPeers.self(), ++handshakes,
-                knownPeers.of(peer)));
+                knownPeers.of(peer), FormatLevel.BASE, peers.ownUrl()));
     }
 
     /// Encodes a message as a frame.
@@ -122,10 +138,13 @@ public final class MemoryPort {
     /// @param close         called when a newer connection replaces this one, or the peer is not a member any more
     public OpenedConnection open(Hello hello, long snapshotBytes, Runnable close) {
         Handshake h = hello.handshake;
-        Handshake.HandshakeRefusal refused = h.refusal(config, peers, view);
+        Handshake.HandshakeRefusal refused = h.refusal(config, peers, view, knownPeers);
         PeerRejection refusal = refused == null ? null : refused.code();
         if (refusal == null) {
             refusal = refusal(knownPeers.checkAndStore(h.from(), h.history(), h.known(), view::isRemoved));
+        }
+        if (refusal == null && directory.addGuest(h.from(), h.url())) {
+            peers = directory.peers();
         }
         PeerStream stream = refusal == null ? (snapshotBytes >= 0 ? snapshotStreams : streams).open(h, close) : null;
         if (stream == null) {

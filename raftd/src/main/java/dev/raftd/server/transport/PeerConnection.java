@@ -282,7 +282,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
                             + " is missing");
             return;
         }
-        HandshakeRefusal refusal = h.refusal(server.config(), server.peers().get(), server.member().view());
+        HandshakeRefusal refusal = h.refusal(server.config(), server.peers().get(), server.member().view(), server.senders().known());
         if (refusal != null && refusal.code() == PeerRejection.UNKNOWN_MEMBER) {
             server.senders().lookup().unknown(h.from(), server.peers().get().urls());
         }
@@ -347,6 +347,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void accept(ChannelHandlerContext ctx, Handshake h, ActiveStreams activeStreams, SnapshotOffset offset) {
+        server.senders().guests().accept(h.from(), h.url());
         PeerStream opened = activeStreams.open(h, ctx.channel()::close);
         if (opened == null) {
             refuse(ctx, PeerRejection.REPLAYED,

@@ -6,6 +6,7 @@ import dev.raftd.server.transport.TransportConfig.TransportLimits;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
@@ -13,9 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// What links and snapshot senders need to know about a peer.
 ///
 /// @param handshakes creates a new handshake for a peer
+/// @param isConfigured whether the URL is from the configuration; the answer of a guest never stops this member
 record PeerLinkContext(long peer, PeerUrl url, PeerDialer dialer, TransportLimits limits, LongFunction<Handshake> handshakes,
         MessageReceiver receiver,
-        Snapshots snapshots, ClusterView view, PeerMetrics metrics) {
+        Snapshots snapshots, ClusterView view, PeerMetrics metrics, BooleanSupplier isConfigured) {
 
     PeerExchange dial() throws IOException {
         return new PeerExchange(dialer, url, limits.admission().connectTimeoutMillis());
@@ -38,6 +40,13 @@ record PeerLinkContext(long peer, PeerUrl url, PeerDialer dialer, TransportLimit
     /// comes from raftd's own header and not from the HTTP status, because an unrelated server may be listening on that address.
     String refusal(PeerExchange.Response response) {
         String cause = response.header(PeerPaths.REFUSAL);
+        if (isConfigured.getAsBoolean()) {
+            notifyMember(cause);
+        }
+        return "HTTP status " + response.status() + (isValidCode(cause) ? " " + cause + PeerRejection.advice(cause) : "");
+    }
+
+    private void notifyMember(String cause) {
         if (PeerRejection.MEMBER_REMOVED.code().equals(cause)) {
             view.removed(peer);
         } else if (PeerRejection.DATA_MISSING.code().equals(cause)) {
@@ -45,7 +54,6 @@ record PeerLinkContext(long peer, PeerUrl url, PeerDialer dialer, TransportLimit
         } else if (PeerRejection.DATA_ROLLED_BACK.code().equals(cause)) {
             view.dataRolledBack(peer);
         }
-        return "HTTP status " + response.status() + (isValidCode(cause) ? " " + cause + PeerRejection.advice(cause) : "");
     }
 
     /// The error code of a rejected request.

@@ -21,6 +21,7 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -44,9 +45,10 @@ final class PeerServer {
     /// @param accepted called when a peer has opened its stream of messages
     /// @param heard    called when data arrives from a peer
     /// @param links    returns the link that keeps the evidence about a peer; null if there is none
-    /// @param lookup   looks up unknown senders
+    /// @param lookup   looks up unknown senders that do not tell their URL
+    /// @param guests   receives the id and the URL of each accepted sender
     record SenderChecks(KnownPeers known, PeerNotices notices, LongConsumer accepted, LongConsumer heard,
-            LongFunction<@Nullable PeerLink> links, UnknownPeerLookup lookup) {}
+            LongFunction<@Nullable PeerLink> links, UnknownPeerLookup lookup, BiConsumer<Long, String> guests) {}
 
     /// The reason for refusing clear text at an address that needs TLS.
     static final String NEEDS_TLS = "needs_tls";

@@ -14,10 +14,10 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Looks up unknown senders by asking the known members.
+/// Looks up the URLs of unknown senders by asking the known members. Releases up to 0.4.0 do not tell it in their handshake.
 ///
 /// A member that is far behind does not know the recently added members. One of them may be the leader, and only the leader can send the
-/// missing entries. An unknown sender is not trusted until a known member lists it. Thread-safe.
+/// missing entries. Thread-safe.
 final class UnknownPeerLookup {
     private static final Logger LOG = LoggerFactory.getLogger(UnknownPeerLookup.class);
     private static final int RESPONSE_TIMEOUT_MILLIS = 2_000;

@@ -15,8 +15,8 @@
 ///
 /// 1. The request headers contain the cluster, sender, receiver, protocol version, the sender's incarnation, a sequence number, and the
 ///    receiver's incarnation as known to the sender. They are checked, and a new incarnation is stored, before the server responds with
-///    `100 Continue` and the first frame is sent. A request is rejected if it is for another cluster or receiver, if the sender is unknown
-///    or removed, or if a data directory was lost (see [dev.raftd.server.incarnation]).
+///    `100 Continue` and the first frame is sent. A request is rejected if it is for another cluster or receiver, if the sender was
+///    removed, or if a data directory was lost (see [dev.raftd.server.incarnation]).
 /// 2. A frame's length is validated before memory is allocated, its checksum before it is decoded, and the message's type, sender and
 ///    fields before it is passed to [dev.raftd.server.replica.Transport.MessageReceiver#received]. The first invalid frame closes the
 ///    connection.
@@ -25,8 +25,8 @@
 ///    and counted, and their receiver is reported as unreachable.
 /// 5. A partially received snapshot is kept for a while, so that a sender of the same file can resume. A file is verified completely before
 ///    it is sent, and again before the member installs it.
-/// 6. A removed member receives 410 `member_removed`. An unknown member is rejected until a known member lists it. If all the peers that a
-///    member knows have been replaced, it cannot find the cluster and must be replaced, too.
+/// 6. A removed member receives 410 `member_removed`. A sender that the configuration lacks is answered at the URL in its handshake; see
+///    [PeerDirectory]. No answer from that URL stops the member. Without a URL, the sender is rejected until a known member lists it.
 ///
 /// The transport does not interpret entries, makes no Raft decisions and never resends a message. It reports the start and end of each
 /// stream and the exit notices, and probes a port on request; the replica decides whether its leader is dead.

@@ -22,7 +22,7 @@ class SimulationTest {
             "READ_ERROR recovering", "DISK_FULL leader", "writes wait for space", "DAMAGE bit follower", "DAMAGE zeros down",
             "DAMAGE stale follower", "DAMAGE misdirected down", "damaged data detected", "byte corrupted in transit",
             "frame cut in the middle", "connection replayed", "connection rejected: replayed", "connection rejected: unknown_member",
-            "connection rejected: member_removed", "message dropped by its sender", "snapshot received", "unknown member confirmed",
+            "connection rejected: member_removed", "message dropped by its sender", "snapshot received", "unknown member admitted",
             "member added", "member removed", "removed member stops", "leader asked to remove itself",
             "leadership transfer done",
             "member that lost its data rejected", "trouble SLOW_DISK follower", "trouble SLOW_LINKS follower",

@@ -48,7 +48,7 @@ class PeerLinkTest {
 
     private PeerLink link(TestPeer from, String url, LongFunction<Handshake> handshake) {
         PeerLink link = new PeerLink(new PeerLinkContext(2, PeerUrl.get(url), new PeerDialer(), limits(), handshake, from, from, from,
-                new PeerMetrics(new PrometheusRegistry())));
+                new PeerMetrics(new PrometheusRegistry()), () -> true));
         link.start();
         return link;
     }
