@@ -19,9 +19,17 @@ public final class NodeIds {
 
     /// Creates a set; duplicates are ignored.
     public static NodeIds of(long... ids) {
-        return ids.length == 0
-                ? EMPTY
-                : new NodeIds(Arrays.stream(ids).map(id -> id ^ SIGN_BIT).sorted().distinct().map(id -> id ^ SIGN_BIT).toArray());
+        long[] sorted = new long[ids.length];
+        Arrays.setAll(sorted, i -> ids[i] ^ SIGN_BIT);
+        Arrays.sort(sorted);
+        int count = 0;
+        for (long flipped : sorted) {
+            long id = flipped ^ SIGN_BIT;
+            if (count == 0 || sorted[count - 1] != id) {
+                sorted[count++] = id;
+            }
+        }
+        return count == 0 ? EMPTY : new NodeIds(Arrays.copyOf(sorted, count));
     }
 
     /// Creates a set; duplicates are ignored.

@@ -28,7 +28,7 @@ public final class ProcessStalls {
     private static final Pattern SWAPPED = Pattern.compile("VmSwap:\\s+(\\d+) kB");
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    private final List<GarbageCollectorMXBean> pausingCollectors = ManagementFactory.getGarbageCollectorMXBeans().stream()
+    private static final List<GarbageCollectorMXBean> PAUSING_COLLECTORS = ManagementFactory.getGarbageCollectorMXBeans().stream()
             .filter(collector -> !collector.getName().contains("Concurrent")).toList();
     private final RecentValues collectionMillis = new RecentValues(Long::sum);
     private final RecentValues throttledMillis = new RecentValues(Long::sum);
@@ -40,9 +40,7 @@ public final class ProcessStalls {
     private volatile Evidence.@Nullable Descriptors descriptors;
 
     public ProcessStalls() {
-        cpuStat = cpuStat();
         collectionMillisBefore = totalCollectionMillis();
-        throttledNanosBefore = totalThrottledNanos(cpuStat);
     }
 
     /// Called once a second.
@@ -91,7 +89,7 @@ public final class ProcessStalls {
     }
 
     private long totalCollectionMillis() {
-        return pausingCollectors.stream().mapToLong(GarbageCollectorMXBean::getCollectionTime).filter(millis -> millis > 0).sum();
+        return PAUSING_COLLECTORS.stream().mapToLong(GarbageCollectorMXBean::getCollectionTime).filter(millis -> millis > 0).sum();
     }
 
     /// Throttled nanoseconds since the control group was created; 0 without a CPU limit.

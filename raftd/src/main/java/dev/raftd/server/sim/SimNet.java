@@ -1,12 +1,16 @@
 package dev.raftd.server.sim;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /// The network, with separate faults and delays for each direction between two members.
 final class SimNet {
     private static final long RETRY_NANOS = 20_000_000;
+
+    private record Blocked(long sinceNanos, Runnable arrival) {}
 
     /// One direction between two members.
     final class Path {
@@ -18,6 +22,7 @@ final class SimNet {
         private long slowUntilNanos;
         private long refuseUntilNanos;
         private boolean corruptNext;
+        private final List<Blocked> blocked = new ArrayList<>();
 
         Path(long from, long to) {
             this.from = from;
@@ -76,9 +81,23 @@ final class SimNet {
 
         private void arrive(Runnable arrival) {
             if (isBlocked()) {
-                world.events.after(RETRY_NANOS, () -> arrive(arrival));
+                blocked.add(new Blocked(world.events.nowNanos(), arrival));
+                if (blocked.size() == 1) {
+                    retryWhenOpen();
+                }
             } else {
                 arrival.run();
+            }
+        }
+
+        /// Each arrival continues at its first retry after the fault. An event for every retry would be most of a run's work.
+        private void retryWhenOpen() {
+            if (!isBlocked()) {
+                long now = world.events.nowNanos();
+                blocked.forEach(each -> world.events.after(RETRY_NANOS - (now - each.sinceNanos) % RETRY_NANOS, () -> arrive(each.arrival)));
+                blocked.clear();
+            } else if (!blocked.isEmpty()) {
+                world.events.at(Math.max(cutUntilNanos, clogUntilNanos), this::retryWhenOpen);
             }
         }
 
@@ -97,6 +116,7 @@ final class SimNet {
             slowUntilNanos = 0;
             refuseUntilNanos = 0;
             corruptNext = false;
+            retryWhenOpen();
         }
     }
 
