@@ -1,5 +1,6 @@
 package dev.raftd.server.archive;
 
+import dev.raftd.Invariant;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,9 @@ final class ChunkMerger {
         for (List<ChunkCover> group : groups) {
             List<String> replaced = RetentionRules.replaced(group);
             if (!replaced.isEmpty()) {
+                ArchivedChunk last = group.getLast().chunk();
+                Invariant.check(last.lastIndex() <= ownIndex && (group.size() > 1 || !replaced.contains(last.name())),
+                        "a merge deletes the only copy of entry %d, or that of another cluster", last.lastIndex());
                 claim.requireValid();
                 if (writeMerged(group.stream().map(ChunkCover::chunk).toList())) {
                     TargetCall.deleteAll(files, replaced);

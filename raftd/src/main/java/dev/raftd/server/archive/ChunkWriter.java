@@ -1,5 +1,6 @@
 package dev.raftd.server.archive;
 
+import dev.raftd.Invariant;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.server.archive.ArchiveSource.AppliedState;
 import java.io.IOException;
@@ -93,11 +94,14 @@ final class ChunkWriter {
 
     /// @param millis no entry after the state was committed before this time
     private synchronized void advance(AppliedState state, long millis) {
+        Invariant.check(state.index() >= archived.index(), "the archive goes back from entry %d to %d", archived.index(), state.index());
+        boolean hadGap = needsSnapshot();
         if (!needsSnapshot() && state.index() >= restorable.index) {
             restorable = new Restorable(state.index(), Math.max(restorable.revision, state.revision()),
                     Math.max(restorable.millis, millis));
         }
         archived = state;
+        Invariant.check(!hadGap || needsSnapshot(), "entry %d counts as restorable without its snapshot", state.index());
     }
 
     /// The index of the local snapshot that the chunks continue, because the log lacked earlier entries; 0 if it never did.
@@ -141,10 +145,24 @@ final class ChunkWriter {
             time = times.timeOf(entry.index()).notBefore(time);
             timed.add(new ArchivedEntry(entry, time));
         }
+        checkAppendable(timed);
         ChunkFormat.write(target, source.clusterId(), timed, state.revision(), state.hash());
         floor = time;
         advance(state, time.earliestMillis());
         return true;
+    }
+
+    private void checkAppendable(List<ArchivedEntry> chunk) {
+        Entry last = chunk.getLast().entry();
+        Invariant.check(chunk.getFirst().entry().index() == archived.index() + 1, "a chunk does not continue entry %d", archived.index());
+        Invariant.check(last.index() <= source.applied().index(), "entry %d is archived before it is applied", last.index());
+        Invariant.check(last.term() <= claim.term(), "an entry of term %d is archived with a claim of term %d", last.term(), claim.term());
+        CommitTime before = floor;
+        for (ArchivedEntry each : chunk) {
+            Invariant.check(each.time().earliestMillis() >= before.earliestMillis() && each.time().latestMillis() >= before.latestMillis(),
+                    "the times of the archive decrease at entry %d", each.entry().index());
+            before = each.time();
+        }
     }
 
     /// Continues after the oldest snapshot that the log follows. [SnapshotUploader] uploads it.

@@ -1,5 +1,6 @@
 package dev.raftd.server.archive;
 
+import dev.raftd.Invariant;
 import dev.raftd.server.archive.ArchiveSource.AppliedState;
 import java.util.Arrays;
 import java.util.function.LongSupplier;
@@ -39,6 +40,7 @@ public final class CommitHistory {
     /// Adds the entries after those of the previous call.
     public synchronized void committed(long index, CommitTime time) {
         makeRoom();
+        Invariant.check(count == 0 || index > indexes[count - 1], "entry %d is committed twice", index);
         CommitTime ordered = count == 0 ? time : time.notBefore(time(count - 1));
         indexes[count] = index;
         earliest[count] = ordered.earliestMillis();

@@ -1,5 +1,6 @@
 package dev.raftd.server.archive;
 
+import dev.raftd.Invariant;
 import dev.raftd.backup.BackupException;
 import dev.raftd.backup.BackupReader;
 import dev.raftd.server.archive.ArchiveTarget.StoredFile;
@@ -42,6 +43,10 @@ final class ExpiredFiles {
         if (expiry == null || expiry.equals(completed)) {
             return;
         }
+        ArchivedSnapshot kept = expiry.kept();
+        Invariant.check(kept != null && kept.index() == expiry.index() && kept.time().latestMillis() <= reachedMillis - rules.retention().toMillis(),
+                "the files up to entry %d expire without an old enough snapshot", expiry.index());
+        checkOwnPast(expiry, ownIndex);
         Map<ArchivedTimeline, RetentionRules.Expiry> ancestors = expiredAncestors(own);
         if (!ancestors.isEmpty() || hasExpiredData(claim.files(), expiry)) {
             verify(own, expiry.kept());
@@ -63,10 +68,16 @@ final class ExpiredFiles {
             RetentionRules.Expiry expiry = RetentionRules.ancestorExpiry(ArchiveTail.read(files), ancestor.limit(),
                     lineage.get(i - 1).timeline().startedMillis());
             if (expiry != null && hasExpiredData(files, expiry)) {
+                checkOwnPast(expiry, ancestor.limit().index());
                 expired.put(ancestor.timeline(), expiry);
             }
         }
         return expired;
+    }
+
+    private static void checkOwnPast(RetentionRules.Expiry expiry, long ownIndex) {
+        Invariant.check(expiry.index() <= ownIndex, "the files up to entry %d expire, but the cluster's own past ends at %d", expiry.index(),
+                ownIndex);
     }
 
     private static long lastSnapshotIndex(RetentionRules.Expiry expiry) {

@@ -1,5 +1,6 @@
 package dev.raftd.server.follow;
 
+import dev.raftd.Invariant;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.server.follow.SourceChanges.SourceAnswer;
 import dev.raftd.server.follow.SourceChanges.SourceEffect;
@@ -22,6 +23,7 @@ import dev.raftd.server.reply.Result;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// Sends the changes of a copy's clients to the source, on any member. Each method blocks, and returns nothing if the copy no longer
@@ -47,9 +49,10 @@ public final class CopyForwarder {
 
     /// Runs a write, a grant, a revocation or a compaction, and answers when the copy has its effect.
     public Optional<Result<WriteResult>> change(Requester requester, Command command, boolean hasRequestId) {
+        AtomicBoolean mayBeApplied = new AtomicBoolean();
         return forward(true, () -> {
             Result<WriteResult> refusal = refusal(requester, command, hasRequestId);
-            return refusal != null ? refusal : apply(command);
+            return refusal != null ? refusal : apply(command, mayBeApplied);
         });
     }
 
@@ -124,10 +127,12 @@ public final class CopyForwarder {
         }
     }
 
-    private Result<WriteResult> apply(Command command) throws SourceException {
+    private Result<WriteResult> apply(Command command, AtomicBoolean mayBeApplied) throws SourceException {
         long copied = context.host().state().revision();
         SourceAnswer answer = link.call(member -> {
+            Invariant.check(!mayBeApplied.get(), "a change is sent again, although the source may have applied it");
             SourceAnswer received = member.changes().apply(command);
+            mayBeApplied.set(!(received instanceof SourceRefusal));
             if (received instanceof SourceFailure(Failure failure) && failure.code() == ErrorCode.SOURCE_UNAVAILABLE) {
                 link.leave(member);
             }

@@ -1,5 +1,6 @@
 package dev.raftd.server.follow;
 
+import dev.raftd.Invariant;
 import java.util.ArrayDeque;
 
 /// How far a copy is behind, from samples of the source's revision. Times are monotonic. Thread-safe.
@@ -33,6 +34,7 @@ final class CopyLag {
     /// @param askedMillis when the call began
     synchronized void sampled(long revision, long askedMillis, long copyRevision) {
         forgetUpTo(copyRevision);
+        Invariant.check(!hasSample || askedMillis >= contactMillis, "a sample of the time %d follows one of %d", askedMillis, contactMillis);
         long sinceMillis = isInContact(askedMillis) ? askedMillis : currentMillis;
         if (missing.size() == SAMPLES_MAX || (!missing.isEmpty() && missing.getLast().revision == revision)) {
             sinceMillis = missing.removeLast().sinceMillis;
@@ -53,6 +55,7 @@ final class CopyLag {
         long sinceMillis = !isInContact(nowMillis)
                 ? currentMillis
                 : missing.isEmpty() ? nowMillis : missing.element().sinceMillis;
+        Invariant.check(isInContact(nowMillis) || sinceMillis <= currentMillis, "the lag shrinks while the source is silent");
         return new Reading(sourceRevision, contactMillis, currentMillis, Math.max(0, nowMillis - sinceMillis));
     }
 

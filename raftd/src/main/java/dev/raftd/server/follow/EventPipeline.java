@@ -1,5 +1,6 @@
 package dev.raftd.server.follow;
 
+import dev.raftd.Invariant;
 import dev.raftd.api.KeyValue;
 import dev.raftd.server.follow.CopyContext.NotApplied;
 import dev.raftd.server.kv.FollowCommand;
@@ -24,6 +25,7 @@ final class EventPipeline {
     private long proposedBytes;
     private long confirmedCount;
     private long awaitedRevision;
+    private long lastRevision;
     /// The events that are not proposed yet; all have the same revision.
     private final List<KeyValue> part = new ArrayList<>();
     private long partBytes;
@@ -60,6 +62,10 @@ final class EventPipeline {
             confirmOldest();
         }
         long revision = part.getFirst().modRevision();
+        // a source may repeat a revision, which the store ignores
+        boolean follows = lastRevision == 0 || revision == lastRevision || (revision == lastRevision + 1 && offset == 0);
+        Invariant.check(follows && part.getLast().modRevision() == revision, "revision %d is copied after revision %d", revision, lastRevision);
+        lastRevision = revision;
         CompletableFuture<CopyHost.Outcome> outcome = context.host()
                 .propose(new FollowCommand.CopyEvents(term, revision, offset, isLast, part));
         var _ = outcome.thenAccept(end -> {

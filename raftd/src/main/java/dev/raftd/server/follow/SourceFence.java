@@ -1,13 +1,14 @@
 package dev.raftd.server.follow;
 
+import dev.raftd.Invariant;
 import dev.raftd.api.KeyValue;
 import dev.raftd.server.follow.CopyContext.NotApplied;
 import dev.raftd.server.kv.CommandText;
 import dev.raftd.server.kv.FollowCommand;
-import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.FollowState.Phase;
-import dev.raftd.server.kv.SwitchAttempt;
+import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.SwitchAttempt.SwitchStep;
+import dev.raftd.server.kv.SwitchAttempt;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,6 +79,7 @@ final class SourceFence {
     }
 
     private void undo(long term, SwitchAttempt attempt) throws SourceException, NotApplied {
+        Invariant.check(attempt.hasAbandoned(attempt.fence()), "the fence of switch %d is cleared before it is given up", attempt.request());
         var _ = link.call(member -> {
             member.changes().setFence(attempt.fence(), false);
             return member;

@@ -1,5 +1,6 @@
 package dev.raftd.server.follow;
 
+import dev.raftd.Invariant;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.StoreView;
@@ -20,6 +21,8 @@ final class SourceReads {
     private final CopyContext context;
     private final SourceLink link;
     private final BlockingQueue<Reply<StoreView>> waiting = new LinkedBlockingQueue<>(WAITING_MAX);
+    /// The source's revision for the current batch.
+    private long requiredRevision;
 
     SourceReads(CopyContext context) {
         this.context = context;
@@ -59,6 +62,7 @@ final class SourceReads {
         } catch (SourceException e) {
             return e.detail();
         }
+        requiredRevision = revision;
         return context.awaitRevision(revision, CATCH_UP_MILLIS)
                 ? null
                 : "the source is at revision " + revision + ", but the copy has only " + context.host().state().revision();
@@ -71,6 +75,9 @@ final class SourceReads {
             case STOPPED -> "it has stopped: " + follow.stopReason();
             case PROMOTED, SWITCHED -> null;
         };
+        long revision = context.host().state().revision();
+        Invariant.check(reason != null || !follow.isReadOnly() || revision >= requiredRevision,
+                "a read is served at revision %d, but the source has %d", revision, requiredRevision);
         for (Reply<StoreView> reply : batch) {
             if (reason == null) {
                 reply.ok(context.host().store());

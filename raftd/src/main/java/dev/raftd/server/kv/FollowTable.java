@@ -1,5 +1,7 @@
 package dev.raftd.server.kv;
 
+import dev.raftd.Invariant;
+import dev.raftd.InvariantError;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
 import dev.raftd.server.kv.Evaluation.StoreChange;
@@ -65,6 +67,30 @@ final class FollowTable {
         if (now == null || !isExpected(now, command, term)) {
             return StoreRefusal.NOT_FOLLOWING;
         }
+        long revision = store.revision();
+        StoreRefusal refusal = run(now, command, index, term);
+        checkEffect(command, now.phase(), revision);
+        return refusal;
+    }
+
+    private void checkEffect(FollowCommand command, Phase before, long revisionBefore) {
+        Phase after = Objects.requireNonNull(state).phase();
+        boolean isPromotion = command instanceof FollowCommand.Promote;
+        boolean isAllowed = after == before || switch (after) {
+            case STANDBY, FORWARDING, SWITCHING, STOPPED -> before == Phase.STANDBY || before == Phase.FORWARDING || before == Phase.SWITCHING;
+            case SWITCHED -> before == Phase.SWITCHING && command instanceof FollowCommand.AdvanceSwitch done && done.revision() == revisionBefore;
+            case PROMOTED -> isPromotion || before == Phase.SWITCHED;
+        };
+        if (!isAllowed) {
+            throw new InvariantError("a copy at revision " + revisionBefore + " changes from " + before + " to " + after);
+        }
+        boolean isCopied = command instanceof FollowCommand.CopyEvents part && part.revision() == store.revision()
+                && part.revision() == revisionBefore + 1;
+        Invariant.check(store.revision() == revisionBefore || isCopied || isPromotion,
+                "a copy goes from revision %d to %d without those events", revisionBefore, store.revision());
+    }
+
+    private @Nullable StoreRefusal run(FollowState now, FollowCommand command, long index, long term) {
         switch (command) {
             case FollowCommand.CopyEvents part -> {
                 return add(now, part);

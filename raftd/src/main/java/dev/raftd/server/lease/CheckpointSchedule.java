@@ -1,7 +1,8 @@
 package dev.raftd.server.lease;
 
-import dev.raftd.server.kv.Command.CheckpointLeases;
+import dev.raftd.Invariant;
 import dev.raftd.server.kv.Command.CheckpointLeases.IdleLease;
+import dev.raftd.server.kv.Command.CheckpointLeases;
 import dev.raftd.server.kv.Lease;
 import dev.raftd.server.kv.LeaseCheckpoints;
 import java.util.ArrayDeque;
@@ -10,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -82,6 +84,16 @@ public final class CheckpointSchedule {
         }
     }
 
+    /// The term whose leader measures the time.
+    public long term() {
+        return term;
+    }
+
+    /// When the time that a client may rely on ends. It is kept apart from the deadline in [LeaseClock], so each checks the other.
+    long endTick(long lease) {
+        return Objects.requireNonNull(leases.get(lease)).endTick;
+    }
+
     void remove(long lease) {
         TrackedLease tracked = leases.remove(lease);
         if (tracked != null) {
@@ -99,6 +111,8 @@ public final class CheckpointSchedule {
     private void setMayHaveCheckpoint(TrackedLease tracked, boolean value) {
         checkpointCount += Boolean.compare(value, tracked.mayHaveCheckpoint);
         tracked.mayHaveCheckpoint = value;
+        Invariant.check(checkpointCount >= 0 && checkpointCount <= leases.size(), "%d of %d leases have a checkpoint", checkpointCount,
+ leases.size());
     }
 
     void renewed(long lease, long tick, long endTick) {

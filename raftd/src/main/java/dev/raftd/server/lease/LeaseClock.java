@@ -1,5 +1,6 @@
 package dev.raftd.server.lease;
 
+import dev.raftd.Invariant;
 import dev.raftd.server.kv.Lease;
 import dev.raftd.server.kv.LeaseCheckpoints;
 import java.util.ArrayList;
@@ -26,6 +27,8 @@ public final class LeaseClock {
     private static final int EXPIRING_MAX = 1_000;
     /// The usual time until a held lease is released.
     private static final int HOLD_TICKS = 3;
+    /// No deadline overflows, whatever time to live an entry has.
+    private static final long MILLIS_MAX = Long.MAX_VALUE / 4;
     private static final Comparator<Timer> BY_DEADLINE = Comparator.<Timer>comparingLong(t -> t.deadlineTick)
             .thenComparingLong(t -> t.lease.id());
 
@@ -124,7 +127,7 @@ public final class LeaseClock {
 
     /// A duration in ticks: rounded up, plus one because the next tick may be about to happen.
     private long ticks(long millis) {
-        return (millis + tickMillis - 1) / tickMillis + 1;
+        return (Math.min(millis, MILLIS_MAX) + tickMillis - 1) / tickMillis + 1;
     }
 
     /// Called when the store has deleted the lease.
@@ -148,6 +151,9 @@ public final class LeaseClock {
 
     /// Like [#ticked(long)], but some leases stay alive and renewable until they are released in [#holds].
     public List<Lease> ticked(long now, Predicate<Lease> needsRelease) {
+        Invariant.check(now >= tick, "the clock of the leases goes back from tick %d to %d", tick, now);
+        Invariant.check(timers.size() == byDeadline.size() + retries.size(), "%d leases have %d deadlines and %d retries", timers.size(),
+                byDeadline.size(), retries.size());
         tick = now;
         List<Lease> expired = new ArrayList<>();
         for (Timer timer = pollDue(); timer != null; timer = pollDue()) {
@@ -156,6 +162,8 @@ public final class LeaseClock {
                 byDeadline.add(timer);
                 continue;
             }
+            Invariant.check(checkpoints != null && checkpoints.endTick(timer.lease.id()) <= tick, "lease %x expires early, at tick %d",
+                    timer.lease.id(), tick);
             expired.add(timer.lease);
             timer.expiring = true;
             timer.deadlineTick = tick + retryTicks;
@@ -198,6 +206,10 @@ public final class LeaseClock {
         if (checkpoints == null) {
             done.accept(false);
         } else {
+            Timer timer = timers.get(lease);
+            Invariant.check(timer == null || !timer.expiring, "the renewal of lease %x is confirmed after its expiry was proposed", lease);
+            Invariant.check(timer == null || timer.deadlineTick - retryTicks - HOLD_TICKS <= Math.max(tick, checkpoints.endTick(lease)),
+                    "a checkpoint of lease %x would show less time than it has left", lease);
             checkpoints.whenRenewalIsSafe(lease, done);
         }
     }

@@ -1,5 +1,6 @@
 package dev.raftd.server.membership;
 
+import dev.raftd.Invariant;
 import dev.raftd.InvariantError;
 import dev.raftd.MemberIds;
 import dev.raftd.api.ErrorCode;
@@ -14,6 +15,7 @@ import dev.raftd.server.reply.Failure;
 import dev.raftd.tracker.ProgressState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +58,19 @@ public final class ChangeRules {
             return new ChangeAssessment(change, stages, invalid, false, null, null);
         }
         addStages(change, stages);
-        return checkHealth(new ChangeAssessment(change, stages, null, false, null, note(change)));
+        ChangeAssessment assessed = checkHealth(new ChangeAssessment(change, stages, null, false, null, note(change)));
+        checkSafe(assessed);
+        return assessed;
+    }
+
+    /// Judges a valid change by its effect, whatever its kind.
+    private void checkSafe(ChangeAssessment a) {
+        List<Electorate> later = a.stages().subList(1, a.stages().size());
+        boolean changesVoters = !Set.copyOf(later.getFirst().conf().voters()).equals(Set.copyOf(view.conf().voters()));
+        Invariant.check(a.refusal() != null || !changesVoters || later.stream().allMatch(Electorate::hasQuorum),
+                "a change of member %d is accepted without a healthy quorum", a.change().id());
+        Invariant.check(view.conf().votersOutgoing().isEmpty() && pending == null, "a change of member %d is valid during another one",
+                a.change().id());
     }
 
     // rules that cannot be overridden

@@ -1,5 +1,6 @@
 package dev.raftd.server.membership;
 
+import dev.raftd.Invariant;
 import dev.raftd.server.kv.MemberInfo;
 import dev.raftd.server.kv.PlannedRole;
 import dev.raftd.server.reply.Failure;
@@ -52,6 +53,9 @@ public final class Promotions {
                 continue;
             }
             MemberChange change = next(view, member);
+            boolean isPlanned = !(change instanceof MemberChange.CompleteReplacement completion)
+                    || member.plannedRole().member() == completion.old();
+            Invariant.check(view.leads() && isPlanned, "member %d is promoted without the leader or the plan in the store", member.id());
             Failure refusal = rules.assess(change).refusal();
             if (refusal != null) {
                 String lag = rules.lag(member.id());

@@ -1,5 +1,6 @@
 package dev.raftd.server.membership;
 
+import dev.raftd.Invariant;
 import dev.raftd.quorum.MajorityConfig;
 import dev.raftd.raftpb.ConfState;
 import java.util.HashSet;
@@ -28,6 +29,7 @@ public final class RemovalShutdown {
     }
 
     public void removed(long tick) {
+        Invariant.check(removedTick < 0, "member %d is removed twice", self);
         removedTick = tick;
     }
 

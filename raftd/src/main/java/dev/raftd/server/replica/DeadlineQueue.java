@@ -1,5 +1,6 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.Invariant;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -34,8 +35,12 @@ final class DeadlineQueue<T extends DeadlineQueue.Item> {
     }
 
     private final LinkedHashSet<T> items = new LinkedHashSet<>();
+    private long lastDeadlineTick;
 
     void add(T item) {
+        long deadlineTick = ((Item) item).deadlineTick;
+        Invariant.check(deadlineTick >= lastDeadlineTick, "the deadline %d is queued behind the deadline %d", deadlineTick, lastDeadlineTick);
+        lastDeadlineTick = deadlineTick;
         ((Item) item).queue = items;
         items.add(item);
     }

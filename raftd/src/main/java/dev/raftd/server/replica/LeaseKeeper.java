@@ -1,5 +1,6 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.Invariant;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.FollowState;
@@ -12,6 +13,7 @@ import dev.raftd.server.lease.ExpiryCounter;
 import dev.raftd.server.lease.LeaseClock.LeaseTime;
 import dev.raftd.server.lease.LeaseClock;
 import dev.raftd.server.lease.LeaseHolds;
+import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
@@ -55,9 +57,18 @@ final class LeaseKeeper {
         if (expired.isEmpty() || processor.view().store().corruptAlarm()) {
             return false;
         }
+        checkOwnsClock();
         expired.forEach(
                 lease -> processor.propose(new Command.ExpireLease(lease.id(), lease.grantIndex(), processor.view().term()), answer -> {}));
         return true;
+    }
+
+    /// Only the leader of the term in which the clock started decides about leases. On a copy, only the source does.
+    private void checkOwnsClock() {
+        MemberView view = processor.view();
+        CheckpointSchedule schedule = leases.checkpoints();
+        Invariant.check(schedule != null && view.leads() && schedule.term() == view.term() && !view.store().isCopy(),
+                "this member decides about leases in term %d without owning their clock", view.term());
     }
 
     /// Queues a lease checkpoint if one is due. It runs after each turn, because renewals may be waiting for it.
@@ -70,6 +81,7 @@ final class LeaseKeeper {
         }
         Command checkpoint = schedule.due(processor.tick(), !processor.isOpen() || processor.view().store().corruptAlarm());
         if (checkpoint != null) {
+            checkOwnsClock();
             processor.propose(checkpoint, answer -> schedule.completed(
                     answer instanceof Result.Ok<CommandResult>(CommandResult done) && done.result() instanceof WriteResult.Applied));
         }

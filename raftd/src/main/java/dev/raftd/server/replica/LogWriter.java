@@ -1,5 +1,6 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.Invariant;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.HardState;
 import dev.raftd.raftpb.LocalNodes;
@@ -488,6 +489,7 @@ final class LogWriter {
         // its recorded sending time.
         long sentNanos = journeys.now();
         for (Message response : responses) {
+            checkDurable(response);
             if (response.to() == self) {
                 toSelf.add(response);
             } else {
@@ -498,6 +500,15 @@ final class LogWriter {
         reportStored(ack, sentNanos);
         if (!toSelf.isEmpty()) {
             listener.durable(toSelf);
+        }
+    }
+
+    private void checkDurable(Message response) {
+        boolean isAck = response.type() == MessageType.MSG_APP_RESP;
+        if (!response.reject() && (isAck || response.type() == MessageType.MSG_VOTE_RESP)) {
+            Invariant.check(!isAck || !mustSync, "entry %d is acknowledged before the sync", response.index());
+            Invariant.check(response.term() <= durableTerm, "a promise is sent in term %d, but only term %d is durable", response.term(),
+                    durableTerm);
         }
     }
 

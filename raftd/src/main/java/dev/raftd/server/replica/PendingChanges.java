@@ -1,5 +1,6 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.Invariant;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.Outcome;
@@ -74,6 +75,8 @@ final class PendingChanges {
                     change.reply.failed(ChangeRules.inProgress(a.confChangeRefused()));
                     return;
                 }
+                Invariant.check(lastChangeIndex <= raft.basicStatus().applied(), "the change %d is proposed before the change %d is applied",
+                        a.index(), lastChangeIndex);
                 lastChangeIndex = a.index();
                 change.index = a.index();
                 change.term = a.term();

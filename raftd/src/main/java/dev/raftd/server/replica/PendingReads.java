@@ -1,5 +1,6 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.Invariant;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.raft.ReadState;
 import dev.raftd.server.inspect.Counters;
@@ -102,10 +103,14 @@ final class PendingReads {
 
     void applied(long appliedIndex) {
         while (!confirmed.isEmpty() && confirmed.firstKey() <= appliedIndex) {
+            long readIndex = confirmed.firstKey();
             for (PendingRead read : confirmed.pollFirstEntry().getValue()) {
                 if (read.claim()) {
                     counters.reads.increment();
-                    read.reply.ok(store.get());
+                    StoreView view = store.get();
+                    Invariant.check(view.appliedIndex() >= readIndex, "a read of index %d is answered from index %d", readIndex,
+                            view.appliedIndex());
+                    read.reply.ok(view);
                 }
             }
         }

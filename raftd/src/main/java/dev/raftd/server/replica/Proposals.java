@@ -1,5 +1,6 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.Invariant;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Outcome;
 import dev.raftd.raft.StepResult;
@@ -269,6 +270,8 @@ final class Proposals {
     void ticked(long tick, long leader) {
         arrivals.expire(tick, w -> fail(w, timedOut(w, leader)));
         held.removeIf(PendingWrite::answered);
+        Invariant.check(byIndex.size() <= bySequence.size() && bySequence.size() <= arrivals.size(),
+                "%d writes have an index and %d are proposed, but %d have a timeout", byIndex.size(), bySequence.size(), arrivals.size());
     }
 
     private static Failure timedOut(PendingWrite w, long leader) {

@@ -1,5 +1,6 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.Invariant;
 import dev.raftd.MemberIds;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
@@ -357,6 +358,7 @@ final class ReadyProcessor implements ReadyHandler {
     public void ticked() {
         long now = tick + 1;
         tick = now;
+        Invariant.check(closed != null || !(view.removed() || view.store().wasRemoved(self)), "a removed member serves requests");
         proposals.ticked(now, view.leader());
         upgrades.ticked(now, _ -> PendingUpgrades.authObstacle(view.store().level()));
         requestedUpgrades.ticked(now, this::levelObstacle);
@@ -452,6 +454,8 @@ final class ReadyProcessor implements ReadyHandler {
     public void beforeReadys() {
         leaseKeeper.runRequests();
         BasicStatus now = raft.basicStatus();
+        Invariant.check(view.store().appliedIndex() >= now.applied(), "the store is at index %d, but the core has applied %d",
+                view.store().appliedIndex(), now.applied());
         // If the core knows a new leader that no Ready has reported yet, wait for that Ready: handling it requeues the writes that
         // the previous leader may have dropped. Those must be proposed first, because the store skips writes that arrive out of order.
         if (view.leader() != 0 && now.lead() == view.leader() && now.term() == view.term()) {
@@ -613,7 +617,11 @@ final class ReadyProcessor implements ReadyHandler {
             commitClock.applied(view.store());
         }
         // a configuration change can make existing acknowledgements sufficient for a quorum
-        journeys.committedTo(raft.basicStatus().commit(), 0);
+        long commit = raft.basicStatus().commit();
+        journeys.committedTo(commit, 0);
+        long last = entries.getLast().index();
+        Invariant.check(view.store().appliedIndex() == last && last <= commit,
+                "entry %d is answered while %d is published and %d is committed", last, view.store().appliedIndex(), commit);
         for (int i = 0; i < results.size(); i++) {
             proposals.applied(entries.get(i), results.get(i));
             changes.applied(entries.get(i));
@@ -641,7 +649,10 @@ final class ReadyProcessor implements ReadyHandler {
     }
 
     private void publish(boolean membersMayDiffer) {
+        long before = view.store().appliedIndex();
         view = view.withStore(applier.publish(), applier.conf());
+        Invariant.check(view.store().appliedIndex() >= before, "the store goes back from index %d to %d", before,
+                view.store().appliedIndex());
         events.applied(view);
         // an unapplied entry of an earlier term could be the renewal that removes a lease's checkpoint; a copy's leases have no clock
         if (view.leads() && applier.term() == view.term() && leases.checkpoints() == null && !view.store().isCopy()) {

@@ -1,10 +1,12 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.Invariant;
 import dev.raftd.server.inspect.Counters;
 import dev.raftd.server.memory.Budget;
 import dev.raftd.server.memory.Budgets;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
+import dev.raftd.server.reply.Result;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the number of pending requests, and the total size of pending writes. The gate limits sizes too, but a write may outlive
@@ -56,10 +58,17 @@ final class RequestLimiter {
             reject(reply);
             return null;
         }
-        return answer -> {
-            bytes.release(sizeBytes);
-            waiting.release(1);
-            reply.answer(answer);
+        return new Reply<>() {
+            private boolean isAnswered;
+
+            @Override
+            public void answer(Result<T> answer) {
+                Invariant.check(!isAnswered, "a request is answered twice");
+                isAnswered = true;
+                bytes.release(sizeBytes);
+                waiting.release(1);
+                reply.answer(answer);
+            }
         };
     }
 

@@ -1,5 +1,6 @@
 package dev.raftd.server.watch;
 
+import dev.raftd.Invariant;
 import dev.raftd.api.StatusResponse.WatchStatus;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.StoreView;
@@ -204,6 +205,7 @@ public final class Watches implements StoreListener {
     public void progressNow(Collection<? extends Watch> watches, LongConsumer reached) {
         reportAll();
         if (watches.stream().allMatch(w -> ((Cursor) w).hasReached(revision))) {
+            watches.forEach(w -> ((Cursor) w).complete = revision);
             reached.accept(revision);
         }
     }
@@ -350,6 +352,8 @@ public final class Watches implements StoreListener {
         private WatchState state = WatchState.BEHIND;
         /// The first revision to report or, while the watch is behind, the next one to read.
         private volatile long next;
+        /// The receiver has been told that it has all changes up to this revision.
+        private long complete = Long.MIN_VALUE;
         private boolean catchUpScheduled;
         /// Only the initial history uses large batches. A live watch must stay below the 4 MiB that gRPC clients accept by default.
         private boolean wasCurrent;
@@ -401,13 +405,22 @@ public final class Watches implements StoreListener {
                 fallBehind();
                 next = first;
             } else if (receiver.isReady() && receiver.reserve(events)) {
-                receiver.changed(revision, events);
+                deliver(revision, events);
             } else {
                 next = events.getFirst().version().modRevision();
                 state = WatchState.BEHIND;
                 behind.add(this);
                 current.remove(request.keys(), this);
             }
+        }
+
+        private void deliver(long upTo, List<WatchEvent> events) {
+            long first = events.getFirst().version().modRevision();
+            long last = events.getLast().version().modRevision();
+            Invariant.check(first > complete, "a watch receives revision %d after it was complete up to %d", first, complete);
+            Invariant.check(first <= last && last <= upTo, "a watch receives the revisions %d to %d as those up to %d", first, last, upTo);
+            complete = upTo;
+            receiver.changed(upTo, events);
         }
 
         /// Like [#report], for the changes from revision `first` up to the revision of the up-to-date watches.
@@ -439,6 +452,7 @@ public final class Watches implements StoreListener {
                 return;
             }
             if (next > revision) {
+                Invariant.check(next > complete, "a watch continues at revision %d, but was complete up to %d", next, complete);
                 state = WatchState.CURRENT;
                 behind.remove(this);
                 current.add(request.keys(), this);
@@ -476,7 +490,7 @@ public final class Watches implements StoreListener {
             }
             next = batch.reached() + 1;
             if (found != null) {
-                receiver.changed(batch.reached(), found);
+                deliver(batch.reached(), found);
             }
             return true;
         }
@@ -494,7 +508,7 @@ public final class Watches implements StoreListener {
                 return false;
             }
             next = large;
-            receiver.changed(large - 1, earlier);
+            deliver(large - 1, earlier);
             return true;
         }
 
