@@ -7,6 +7,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -188,16 +189,31 @@ public final class SimDisk implements Disk {
     /// Unsynced data in earlier log files does not matter, because it can only come after the file's last record.
     @Nullable
     String findDirtyFile(Predicate<String> name) {
-        Map.Entry<String, SimFile> last = null;
-        for (Map.Entry<String, SimFile> e : files.entrySet()) {
-            if (name.test(e.getKey())) {
-                if (durableFiles.get(e.getKey()) != e.getValue()) {
-                    return e.getKey();
-                }
-                last = e;
+        for (String changed : pendingNames()) {
+            if (name.test(changed) && files.containsKey(changed) && durableFiles.get(changed) != files.get(changed)) {
+                return changed;
             }
         }
-        return last != null && last.getValue().isDirty() ? last.getKey() : null;
+        for (Map.Entry<String, SimFile> e : files.descendingMap().entrySet()) {
+            if (name.test(e.getKey())) {
+                return e.getValue().isDirty() ? e.getKey() : null;
+            }
+        }
+        return null;
+    }
+
+    /// The only names in which the durable files can differ from the visible ones.
+    private List<String> pendingNames() {
+        List<String> names = new ArrayList<>();
+        for (NameChange change : pending) {
+            switch (change) {
+                case NameChange.Create c -> names.add(c.name);
+                case NameChange.Rename r -> Collections.addAll(names, r.from, r.to);
+                case NameChange.FileDeletion d -> names.add(d.name);
+                case NameChange.MakeDirectory _ -> {}
+            }
+        }
+        return names;
     }
 
     /// Returns the disk as the next process would find it after a crash. This disk does not change.
@@ -345,8 +361,7 @@ public final class SimDisk implements Disk {
     public void sync() throws IOException {
         machine.begin();
         machine.crashIfDue();
-        durableFiles.clear();
-        durableFiles.putAll(files);
+        pendingNames().forEach(name -> durableFiles.compute(name, (_, _) -> files.get(name)));
         durableDirectories.clear();
         durableDirectories.putAll(directories);
         pending.clear();

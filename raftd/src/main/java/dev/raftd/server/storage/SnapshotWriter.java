@@ -9,11 +9,14 @@ import java.util.zip.CRC32C;
 
 /// Writes a snapshot; confined to one thread. Closing it without [#commit] deletes the file.
 public final class SnapshotWriter extends OutputStream {
+    private static final int FULL_BYTES = SnapshotFormat.CHUNK_HEADER_BYTES + SnapshotFormat.CHUNK_BYTES;
+
     private final SnapshotStore.UnfinishedSnapshot target;
     private final SnapshotMetadata metadata;
     private final PositionChecksum checksum;
     private final CRC32C fileCrc = new CRC32C();
-    private final ByteBuffer chunk = ByteBuffer.allocate(SnapshotFormat.CHUNK_HEADER_BYTES + SnapshotFormat.CHUNK_BYTES);
+    /// Grows to the size of a chunk, which a small store never needs.
+    private ByteBuffer chunk = ByteBuffer.allocate(16 << 10);
     private long offset;
     private long contentBytes;
 
@@ -42,8 +45,10 @@ public final class SnapshotWriter extends OutputStream {
             int part = Math.min(chunk.remaining(), from + length - at);
             chunk.put(bytes, at, part);
             at += part;
-            if (!chunk.hasRemaining()) {
+            if (chunk.position() == FULL_BYTES) {
                 writeChunk();
+            } else if (!chunk.hasRemaining()) {
+                chunk = ByteBuffer.allocate(FULL_BYTES).put(chunk.flip());
             }
         }
     }
