@@ -17,9 +17,9 @@ import dev.raftd.server.process.StopSignal;
 import dev.raftd.server.process.UnavailableException;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recording.RecordingWriter;
-import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.ReplicaThreads;
+import dev.raftd.server.reply.Uncaught;
 import dev.raftd.server.settings.ClusterConfig;
 import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.startup.ClusterEntry;
@@ -133,6 +133,7 @@ public final class Raftd {
 
     /// Returns false after a failure that self-repair can deal with.
     private synchronized boolean tryStart(Consumer<String> onListening) throws Exception {
+        Uncaught.install(exit::halt);
         StopSignal.onSignal(exit::reportStoppedWhileStarting);
         try {
             onListening.accept(start());
@@ -209,19 +210,15 @@ public final class Raftd {
         // 6. The clients.
         atStop(clients::drain);
         StopSignal.onSignal(() -> stopAfterSignal(parts.transport.peerUrls()));
-        replica.recovered().thenRunAsync(() -> {
-            try {
-                entry.requireNoSecondCluster(identity, replica.view().store());
-                copy.checkIfPromoted(replica.view().store());
-            } catch (RecoveryException | InterruptedException e) {
-                exit.halt(e);
-            }
+        exit.runAfter(replica.recovered(), parts.background, () -> {
+            entry.requireNoSecondCluster(identity, replica.view().store());
+            copy.checkIfPromoted(replica.view().store());
             entry.warnAboutList(replica.view().store());
             clients.accept();
             LOG.info("serving client traffic");
             checks.reportStatus();
             checks.reportReady(System.nanoTime());
-        }, parts.background);
+        });
         return "raftd " + config.id() + " ready: cluster " + Identity.hex(identity.clusterId()) + ", clients "
                 + config.listeners().advertised().getFirst().url() + ", peers " + config.listeners().peers().getFirst().url() + ", data "
                 + config.storage().dataDir();

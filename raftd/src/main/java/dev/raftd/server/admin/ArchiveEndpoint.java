@@ -169,6 +169,7 @@ public final class ArchiveEndpoint {
         } catch (CancellationException | InterruptedException e) {
             out.abort();
         } catch (RuntimeException | Error e) {
+            // even a broken invariant concerns only the store that was replayed, and an archive must not stop the member
             LOG.error("cannot read the archive", e);
             out.abort();
         }

@@ -1,12 +1,13 @@
 package dev.raftd.server.admin;
 
 import com.fasterxml.jackson.databind.ObjectWriter;
-import dev.raftd.api.LiveFrame;
 import dev.raftd.api.LiveFrame.RecentFrames;
+import dev.raftd.api.LiveFrame;
 import dev.raftd.api.Member;
 import dev.raftd.api.Paths;
 import dev.raftd.server.gate.Caller;
 import dev.raftd.server.http.JsonBodies;
+import dev.raftd.server.reply.Uncaught;
 import dev.raftd.server.transport.FanOut.PeerAnswer;
 import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
@@ -48,8 +49,8 @@ final class LiveRelay {
             Peer peer = peers.computeIfAbsent(member.id(), _ -> new Peer());
             if (member.id() != self && !peer.isAsked && --peer.waitPeriods <= 0) {
                 peer.isAsked = true;
-                survey.ask(caller, member, Paths.LIVE_FRAMES + "?after=" + peer.lastSeq)
-                        .thenAcceptAsync(answer -> received(peer, answer, stream), loop);
+                Uncaught.watch(survey.ask(caller, member, Paths.LIVE_FRAMES + "?after=" + peer.lastSeq)
+                        .thenAcceptAsync(answer -> received(peer, answer, stream), loop));
             }
         }
     }

@@ -8,6 +8,7 @@ import dev.raftd.server.gate.Caller;
 import dev.raftd.server.gate.Gate;
 import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.reply.Reply;
+import dev.raftd.server.reply.Uncaught;
 import dev.raftd.server.transport.FanOut.PeerAnswer;
 import dev.raftd.server.transport.FanOut;
 import dev.raftd.server.transport.ForwardingClient;
@@ -44,7 +45,7 @@ final class PeerSurvey<T> {
         gate.members().list(caller, reply.after((MembersResponse all) -> {
             List<CompletableFuture<PeerAnswer<Member, T>>> pending = all.members().stream().filter(member -> member.id() != self)
                     .map(member -> ask(caller, member, target)).toList();
-            var _ = FanOut.gather(pending).thenAccept(reply::ok);
+            Uncaught.watch(FanOut.gather(pending).thenAccept(reply::ok));
         }));
     }
 

@@ -1,5 +1,6 @@
 package dev.raftd.server.archive;
 
+import dev.raftd.server.reply.Uncaught;
 import dev.raftd.tls.ChainCheck;
 import dev.raftd.tls.JdkTls;
 import dev.raftd.tls.SystemAuthorities;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -139,7 +141,7 @@ final class S3Connection implements AutoCloseable {
             return new S3Response(response.code(), response.headers().toMultimap(), response.body().byteStream());
         } catch (InterruptedException e) {
             call.cancel();
-            pending.thenAccept(Response::close);
+            Uncaught.whenComplete(pending, (late, _) -> Optional.ofNullable(late).ifPresent(Response::close));
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
         } catch (ExecutionException e) {

@@ -1,5 +1,6 @@
 package dev.raftd.server.auth;
 
+import dev.raftd.server.reply.Uncaught;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -86,7 +87,8 @@ public final class LoginPool {
                 try {
                     step.run();
                 } catch (RuntimeException | Error e) {
-                    LOG.error("a login failed", e);
+                    Uncaught.haltIfBroken(e);
+LOG.error("a login failed", e);
                 }
             }
         }

@@ -4,6 +4,7 @@ import dev.raftd.Invariant;
 import dev.raftd.api.KeyValue;
 import dev.raftd.server.follow.CopyContext.NotApplied;
 import dev.raftd.server.kv.FollowCommand;
+import dev.raftd.server.reply.Uncaught;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,11 +69,11 @@ final class EventPipeline {
         lastRevision = revision;
         CompletableFuture<CopyHost.Outcome> outcome = context.host()
                 .propose(new FollowCommand.CopyEvents(term, revision, offset, isLast, part));
-        var _ = outcome.thenAccept(end -> {
+        Uncaught.watch(outcome.thenAccept(end -> {
             if (end.failure() != null) {
                 onFailure.run();
             }
-        });
+        }));
         proposed.add(new ProposedPart(outcome, revision, partBytes));
         proposedBytes += partBytes;
         offset = isLast ? 0 : offset + part.size();

@@ -6,6 +6,7 @@ import dev.raftd.api.Outcome;
 import dev.raftd.server.memory.Budget;
 import dev.raftd.server.replica.Requests;
 import dev.raftd.server.reply.Failure;
+import dev.raftd.server.reply.Uncaught;
 import dev.raftd.server.transport.ForwardingClient;
 import java.net.ConnectException;
 import java.util.ArrayList;
@@ -158,7 +159,7 @@ public final class Forwarder {
             if (repeatable) {
                 sentTo.put(this, leader);
             }
-            var _ = attempt.whenComplete((response, failure) -> loop.execute(() -> {
+            Uncaught.whenComplete(attempt, (response, failure) -> loop.execute(() -> {
                 if (attempt.equals(sent)) {
                     completed(response, failure);
                 }

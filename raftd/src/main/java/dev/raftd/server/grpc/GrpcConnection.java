@@ -6,6 +6,7 @@ import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.net.ListenerRole;
 import dev.raftd.server.net.UnreadResponses;
 import dev.raftd.server.replica.WakeUpBatch;
+import dev.raftd.server.reply.Uncaught;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -411,6 +412,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     /// Netty handles HTTP/2 errors. Connection resets need no log line; anything else is a bug.
     @Override
     public void exceptionCaught(ChannelHandlerContext c, Throwable cause) throws Exception {
+        Uncaught.haltIfBroken(cause);
         if (Http2CodecUtil.getEmbeddedHttp2Exception(cause) != null) {
             super.exceptionCaught(c, cause);
             return;

@@ -10,6 +10,7 @@ import dev.raftd.server.net.ConnectionLimits;
 import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.net.StreamedResponse;
 import dev.raftd.server.net.UnreadResponses;
+import dev.raftd.server.reply.Uncaught;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -575,6 +576,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     /// Connection resets need no log line; anything else is a bug.
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        Uncaught.haltIfBroken(cause);
         if (!(cause instanceof IOException)) {
             LOG.error("a client connection failed", cause);
         }

@@ -10,6 +10,7 @@ import dev.raftd.server.net.ListenerRole;
 import dev.raftd.server.net.Listeners;
 import dev.raftd.server.net.ProtocolSelector;
 import dev.raftd.server.net.SecurablePort;
+import dev.raftd.server.reply.Uncaught;
 import dev.raftd.server.transport.ForwardedConnections;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -153,7 +154,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         hasClients |= !channels.isEmpty();
         context.draining().set(true);
         // a stream over the group itself throws if a connection opens or closes meanwhile
-        List.copyOf(channels).stream().map(channel -> channel.eventLoop().submit(() -> http2.announceShutdown(channel))).toList()
+        List.copyOf(channels).stream().map(channel -> channel.eventLoop().submit(Uncaught.reporting(() -> http2.announceShutdown(channel)))).toList()
                 .forEach(announced -> announced.awaitUninterruptibly(context.config().limits().times().drainMillis()));
     }
 

@@ -1,6 +1,7 @@
 package dev.raftd.server.net;
 
 import dev.raftd.server.replica.WakeUpBatch;
+import dev.raftd.server.reply.Uncaught;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
@@ -11,7 +12,9 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
+import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the event loops of the client port and the peer port. They read all ready sockets in one [WakeUpBatch], and then wake
@@ -43,6 +46,27 @@ public final class EventLoops {
                         try (WakeUpBatch _ = WakeUpBatch.open()) {
                             return super.runIo();
                         }
+                    }
+
+                    // Netty would only log the failure of a task, and would silently cancel a periodic one.
+                    @Override
+                    public void execute(Runnable task) {
+                        super.execute(Uncaught.reporting(task));
+                    }
+
+                    @Override
+                    public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+                        return super.schedule(Uncaught.reporting(task), delay, unit);
+                    }
+
+                    @Override
+                    public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, long first, long period, TimeUnit unit) {
+                        return super.scheduleAtFixedRate(Uncaught.reporting(task), first, period, unit);
+                    }
+
+                    @Override
+                    public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long first, long pause, TimeUnit unit) {
+                        return super.scheduleWithFixedDelay(Uncaught.reporting(task), first, pause, unit);
                     }
                 };
             }

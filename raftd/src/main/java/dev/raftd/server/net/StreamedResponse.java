@@ -1,6 +1,7 @@
 package dev.raftd.server.net;
 
 import dev.raftd.server.memory.Budget;
+import dev.raftd.server.reply.Uncaught;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.ReferenceCountUtil;
@@ -124,7 +125,8 @@ public final class StreamedResponse extends OutputStream {
             send(true, () -> {});
             return null;
         } catch (Exception | Error e) {
-            // Jackson wraps the exceptions of a collection that it writes
+            Uncaught.haltIfBroken(e);
+// Jackson wraps the exceptions of a collection that it writes
             return e.getCause() instanceof AbortedException aborted ? aborted : e;
         } finally {
             ReferenceCountUtil.release(chunk);

@@ -1,6 +1,7 @@
 package dev.raftd.server.process;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import dev.raftd.server.reply.Uncaught;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -98,6 +99,6 @@ public final class CollectionTrigger implements Runnable {
     public void start() {
         ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("heap").factory());
         thread.scheduleWithFixedDelay(new RepeatedTask("the heap check", this), 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
-        thread.schedule(this::collectIfSmall, START_SECONDS, TimeUnit.SECONDS);
+        thread.schedule(Uncaught.reporting(this::collectIfSmall), START_SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -1,9 +1,11 @@
 package dev.raftd.server.process;
 
+import dev.raftd.server.reply.Uncaught;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs a periodic task's exceptions. Otherwise, the scheduled executor would silently cancel the task after the first one.
+/// Logs a periodic task's exceptions. Otherwise, the scheduled executor would silently cancel the task after the first one. A broken
+/// invariant halts the member instead.
 ///
 /// @param name identifies the task in log messages
 public record RepeatedTask(String name, Runnable task) implements Runnable {
@@ -14,7 +16,8 @@ public record RepeatedTask(String name, Runnable task) implements Runnable {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            LOG.error("{} failed and will run again", name, e);
+            Uncaught.haltIfBroken(e);
+LOG.error("{} failed and will run again", name, e);
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.raftd.server.recording;
 
 import dev.raftd.recording.RecordingFormat;
 import dev.raftd.recording.RecordingSink.Piece;
+import dev.raftd.server.reply.Uncaught;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.DiskFile;
 import java.io.IOException;
@@ -63,6 +64,7 @@ final class RotatingFile {
             append(RecordingFormat.frame(piece));
             failing = false;
         } catch (IOException | RuntimeException | Error e) {
+Uncaught.haltIfBroken(e);
             lostEvents += piece.events();
             fail(e);
         }

@@ -57,7 +57,10 @@ public final class FanOut {
             } catch (IOException e) {
                 answer.complete(new PeerAnswer<>(member, null, e));
             } catch (RuntimeException e) {
-                answer.completeExceptionally(e);
+                if (!answer.completeExceptionally(e)) {
+                    // the caller has stopped waiting
+                    throw e;
+                }
             }
         });
         return answer;

@@ -2,6 +2,7 @@ package dev.raftd.server.transport;
 
 import dev.raftd.api.NoDelaySocketFactory;
 import dev.raftd.server.memory.Budget;
+import dev.raftd.server.reply.Uncaught;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Proxy;
@@ -90,12 +91,12 @@ public final class ForwardingClient implements AutoCloseable {
     public CompletableFuture<PeerResponse> send(String peerUrl, PeerRequest request, Map<String, String> headers, long timeoutMillis) {
         CompletableFuture<PeerResponse> result = new CompletableFuture<>();
         running.add(result);
-        var _ = result.whenComplete((_, _) -> running.remove(result));
+        Uncaught.whenComplete(result, (_, _) -> running.remove(result));
         Thread.ofVirtual().name("forwarder").start(() -> {
             try {
                 Call call = call(PeerUrl.get(peerUrl), request, headers);
                 call.timeout().timeout(timeoutMillis, TimeUnit.MILLISECONDS);
-                var _ = result.whenComplete((_, _) -> {
+                Uncaught.whenComplete(result, (_, _) -> {
                     if (result.isCancelled()) {
                         call.cancel();
                     }

@@ -9,13 +9,14 @@ import dev.raftd.api.Problem;
 import dev.raftd.raftpb.Codec;
 import dev.raftd.raftpb.CodecException;
 import dev.raftd.raftpb.Message;
-import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.incarnation.KnownPeers.HandshakeVerdict;
+import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.net.BrowserCheck;
 import dev.raftd.server.net.TlsHandshake;
 import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairRequest;
+import dev.raftd.server.reply.Uncaught;
 import dev.raftd.server.statecheck.HashRequest;
 import dev.raftd.server.statecheck.HashResponse;
 import dev.raftd.server.transport.ActiveStreams.PeerStream;
@@ -638,6 +639,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     /// An IOException is typically a connection reset, which is not worth logging.
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        Uncaught.haltIfBroken(cause);
         if (!(cause instanceof IOException)) {
             server.metrics().failed(cause, ctx.channel().remoteAddress());
         }

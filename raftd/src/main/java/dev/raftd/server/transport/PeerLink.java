@@ -4,6 +4,7 @@ import dev.raftd.api.Evidence;
 import dev.raftd.raftpb.Message;
 import dev.raftd.server.inspect.RecentValues;
 import dev.raftd.server.replica.WakeUpBatch;
+import dev.raftd.server.reply.Uncaught;
 import dev.raftd.server.tls.HandshakeException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -259,7 +260,8 @@ final class PeerLink {
         try {
             return stream();
         } catch (RuntimeException | Error e) {
-            LOG.error("the connection to peer {} failed", context.name(), e);
+            Uncaught.haltIfBroken(e);
+LOG.error("the connection to peer {} failed", context.name(), e);
             return new DisconnectReason("internal_error", e.toString());
         }
     }

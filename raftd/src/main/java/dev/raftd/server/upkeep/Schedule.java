@@ -1,6 +1,7 @@
 package dev.raftd.server.upkeep;
 
 import dev.raftd.server.process.RepeatedTask;
+import dev.raftd.server.reply.Uncaught;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -47,7 +48,7 @@ public final class Schedule implements AutoCloseable {
     }
 
     void after(Duration delay, Lane lane, Runnable task) {
-        executor(lane).schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
+        executor(lane).schedule(Uncaught.reporting(task), delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /// Runs the task once, unless another one already waits in the lane.
