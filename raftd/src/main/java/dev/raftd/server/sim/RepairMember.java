@@ -171,7 +171,7 @@ final class RepairMember implements Transport {
     /// The handshake with the member at a URL.
     private boolean isAccepted(RepairMachine to, long expectedId) {
         RepairMember receiver = to.member();
-        if (receiver == null || receiver.id != expectedId || receiver.clusterId != clusterId) {
+        if (receiver == null || receiver.clusterId != clusterId || (receiver.id != expectedId && !receiver.replica.isRemoved(expectedId))) {
             return false;
         }
         boolean isConfigured = peerUrls.containsKey(expectedId);
@@ -181,10 +181,15 @@ final class RepairMember implements Transport {
             }
             return false;
         }
-        HandshakeVerdict verdict = receiver.known.checkAndStore(id, known.self(), known.of(expectedId), receiver.replica::isRemoved);
+        HandshakeVerdict verdict = receiver.id == expectedId
+                ? receiver.known.checkAndStore(id, known.self(), known.of(expectedId), receiver.replica::isRemoved)
+                : receiver.known.check(id, known.self(), null);
         boolean hasLostData = verdict == HandshakeVerdict.SENDER_DATA_MISSING || verdict == HandshakeVerdict.SENDER_DATA_ROLLED_BACK;
         if (hasLostData && isConfigured && equals(machine.member())) {
             machine.lostData(verdict == HandshakeVerdict.SENDER_DATA_MISSING ? SelfRepair::otherDirectory : SelfRepair::rolledBack);
+        }
+        if (receiver.id != expectedId) {
+            return false;
         }
         receiver.replica.peerSupports(id, levelMax);
         if (verdict == HandshakeVerdict.ACCEPTED && peerUrls.containsKey(id)) {

@@ -151,8 +151,8 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
                     "the sender is " + sender + " of cluster " + clusterId + "; " + receiver + " of cluster " + self.clusterId());
         }
         if (to != self.id()) {
-            return new HandshakeRefusal(PeerRejection.WRONG_RECEIVER,
-                    sender + " sent a request for " + MemberIds.member(to) + "; " + receiver);
+            PeerRejection code = view.isRemoved(to) ? outdatedSender(view, knownPeers) : PeerRejection.WRONG_RECEIVER;
+            return new HandshakeRefusal(code, sender + " sent a request for " + MemberIds.member(to) + "; " + receiver);
         }
         if (from == self.id()) {
             return new HandshakeRefusal(PeerRejection.OWN_ID, "the sender has the same id as this member, " + Long.toUnsignedString(from));
@@ -168,5 +168,17 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
     /// Refusing an unknown id would protect nothing, because the sender could also claim a known one. Ids above 2^63-1 are no member's.
     private boolean mayBeGuest(ClusterView view, KnownPeers knownPeers) {
         return from > 0 && !view.isRemoved(from) && PeerUrl.parse(url) != null && knownPeers.hasRoomForGuest(from);
+    }
+
+    /// The sender expects a removed member at this URL. If all its peers were replaced, only this answer can tell it that it must stop.
+    private PeerRejection outdatedSender(ClusterView view, KnownPeers knownPeers) {
+        if (view.isRemovedDurably(from)) {
+            return PeerRejection.MEMBER_REMOVED;
+        }
+        return switch (knownPeers.check(from, history, null)) {
+            case SENDER_DATA_MISSING -> PeerRejection.DATA_MISSING;
+            case SENDER_DATA_ROLLED_BACK -> PeerRejection.DATA_ROLLED_BACK;
+            case ACCEPTED, OWN_DATA_MISSING, OWN_DATA_ROLLED_BACK, TOO_MANY -> PeerRejection.WRONG_RECEIVER;
+        };
     }
 }

@@ -275,7 +275,8 @@ class HttpTransportTest {
             Map<Long, String> all = Map.of(1L, outdated.url(), 2L, known.url(), 3L, added.url());
             known.urls = all;
             outdated.transport.members(Map.of(1L, outdated.url(), 2L, known.url()));
-            added.transport.members(all);
+            // like release 0.4.0, a member that lacks its own URL sends none
+            added.transport.members(Map.of(1L, outdated.url(), 2L, known.url()));
             TestPeer.connect(added, outdated);
             outdated.transport.send(heartbeat(1, 3, 5));
             assertThat(TestPeer.next(added.received)).isEqualTo(heartbeat(1, 3, 5));

@@ -45,7 +45,7 @@ class LinkEvidenceTest {
     @Test
     void aClosedPortAndARejectedHandshakeHaveDifferentCauses() throws Exception {
         try (TestPeer a = new TestPeer(1); TestPeer otherMember = new TestPeer(3)) {
-            a.transport.members(Map.of(1L, a.url(), 2L, TestPorts.reserveUrl(), 3L, otherMember.url()));
+            a.transport.members(Map.of(2L, TestPorts.reserveUrl(), 3L, otherMember.url()));
             while (a.transport.links().stream().anyMatch(l -> l.cause().equals("connecting"))) {
                 TestPeer.next(a.unreachable);
             }
