@@ -43,7 +43,7 @@ print_summary() {
     local warning
     printf '\n=== %s summary\n' "$(clock $SECONDS)"
     # Each step has already judged its own reports.
-    .ci/summarize "${summary_options[@]}" "${report_files[@]}" || true
+    ((${#report_files[@]} == 0)) || .ci/summarize "${summary_options[@]}" "${report_files[@]}" || true
     for warning in "${warnings[@]}"; do
         echo "WARNING: $warning"
     done

@@ -49,7 +49,7 @@ final class TestTiersTest {
     @BeforeAll
     static void readTheSoak() throws IOException {
         String script = Files.readString(TOP.resolve(".ci/soak"));
-        List<String> partsByName = find("([a-z-]+)\\) .*-Dit\\.test=", script).toList();
+        List<String> partsByName = find("([a-z-]+)\\) (?:.*-Dit\\.test=|run_)", script).toList();
         String table = find("table='([^']+)'", script).findFirst().orElseThrow();
         soakTags = find("(?m)^ +(\\S+)", table).filter(part -> !partsByName.contains(part)).map(part -> "soak-" + part).toList();
         soakClasses = find("-Dit\\.test=([\\w*]+)", script).map(glob -> glob.replace("*", "\\w*")).toList();

@@ -122,7 +122,7 @@ final class SimulateCommand implements Callable<Integer> {
                     printViolation(outcome, options);
                 }
             }
-            if (summary.seeds() > 1 && !summary.violations().isEmpty()) {
+            if (count > 1 && !summary.violations().isEmpty()) {
                 out().println();
                 ViolationReport.byRule(summary.violations()).forEach(out()::println);
                 out().flush();

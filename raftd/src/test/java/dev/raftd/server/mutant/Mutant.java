@@ -52,6 +52,18 @@ record Mutant(String name, String why, String focus, List<Edit> edits) {
         return sources;
     }
 
+    /// Like [#sources], but the daemon's assertions never fail, so that the rules of the simulation have to find the bug. Those of the core,
+    /// the log and the storage engine stay.
+    TreeMap<String, String> sourcesWithoutAssertions(Path top) throws IOException {
+        String isMuted = """
+                StackWalker.getInstance().walk(frames -> frames.skip(1).findFirst()).orElseThrow().getClassName()
+                        .matches("dev.raftd.server.(replica|archive|follow|lease|watch|membership|kv.FollowTable).*")""";
+        TreeMap<String, String> sources = sources(top);
+        sources.put("dev.raftd.Invariant",
+                Files.readString(top.resolve("common/src/main/java/dev/raftd/Invariant.java")).replace("!holds", "!holds && !" + isMuted));
+        return sources;
+    }
+
     /// Reads the table of mutants:
     ///
     ///     mutant NAME

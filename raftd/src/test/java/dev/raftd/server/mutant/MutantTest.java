@@ -84,7 +84,7 @@ class MutantTest {
         if (!SEARCH.isEmpty() && !SEARCH.equals("all") && !List.of(SEARCH.split(",")).contains(mutant.name())) {
             return;
         }
-        MutantClasses classes = new MutantClasses(MutantClasses.compile(mutant.sources(TOP)));
+        MutantClasses classes = new MutantClasses(MutantClasses.compile(mutant.sourcesWithoutAssertions(TOP)));
         LongFunction<String> simulation = simulation(classes, mutant.focus());
         if (!SEARCH.isEmpty()) {
             search(mutant, simulation, table);

@@ -22,15 +22,8 @@ public final class SeedRunner implements LongFunction<String> {
     /// The number of steps, the violated invariant and the details, separated by spaces; empty if no bug was found.
     @Override
     public String apply(long seed) {
-        try {
-            SimulationResult outcome = Simulation.run(seed, options);
-            Violation found = outcome.violation();
-            return found == null || found.invariant().equals(INCONCLUSIVE)
-                    ? ""
-                    : outcome.steps() + " " + found.invariant() + " " + found.detail();
-        } catch (RuntimeException | Error e) {
-            // a rule may fail on a state that is impossible without the bug
-            return "0 NO_BUG the simulation ended with " + e;
-        }
+        SimulationResult outcome = Simulation.run(seed, options);
+        Violation found = outcome.violation();
+        return found == null || found.invariant().equals(INCONCLUSIVE) ? "" : outcome.steps() + " " + found.invariant() + " " + found.detail();
     }
 }

@@ -2,7 +2,6 @@ package dev.raftd.server.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.InvariantError;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -11,11 +10,11 @@ import org.junit.jupiter.api.Test;
 
 class RepeatedTaskTest {
     @Test
-    void aTaskRunsAgainAfterAnInvariantError() throws InterruptedException {
+    void aTaskRunsAgainAfterAnException() throws InterruptedException {
         CountDownLatch runs = new CountDownLatch(3);
         Runnable task = () -> {
             runs.countDown();
-            throw new InvariantError("thrown by the test");
+            throw new IllegalStateException("thrown by the test");
         };
         try (ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor()) {
             executor.scheduleWithFixedDelay(new RepeatedTask("test", task), 0, 1, TimeUnit.MILLISECONDS);

@@ -601,15 +601,36 @@ class MembershipTest {
         long removed = 3 - remaining;
         two.put(remaining, "a", "1");
         ok(two.ask((Reply<MembersResponse> reply) -> two.replica(remaining).requests().change(new MemberChange.Remove(removed), false,
-                reply)));
+                result -> {
+                    two.nodes.get(remaining).diskStalled = true;
+                    reply.answer(result);
+                })));
         assertThat(two.replica(remaining).isRemoved(removed)).isTrue();
         assertThat(two.replica(remaining).isRemovedDurably(removed)).isFalse();
-        two.replica(remaining).writer.idle();
+        two.nodes.get(remaining).diskStalled = false;
+        two.settle();
         assertThat(two.replica(remaining).isRemovedDurably(removed)).isTrue();
         two.kill(remaining);
         assertThat(two.start(remaining).isRemovedDurably(removed)).isFalse();
         two.until("the removal is applied again", () -> two.replica(remaining).isRemovedDurably(removed));
         assertThat(two.replica(remaining).isRemovedDurably(remaining)).isFalse();
+    }
+
+    @Test
+    void aCompletedReplacementSurvivesAPowerCutAndTheLossOfAnotherMember() {
+        long leader = cluster.leader();
+        long replaced = cluster.follower();
+        long lost = 6 - leader - replaced;
+        cluster.kill(replaced);
+        ok(ask(new MemberChange.Replace(replaced, 4, peerUrl(4))));
+        cluster.join(4);
+        cluster.until("the replacement", () -> cluster.store(4).wasRemoved(replaced));
+        LongStream.of(leader, lost, 4).forEach(cluster::kill);
+
+        cluster.start(leader);
+        cluster.start(4);
+        cluster.put(cluster.leader(), "a", "1");
+        assertThat(voters()).containsExactlyInAnyOrder(leader, lost, 4L);
     }
 
     @Test

@@ -2,7 +2,13 @@ package dev.raftd.server.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.Bytes;
+import dev.raftd.api.WriteResponse;
+import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.replica.Bootstrap;
+import dev.raftd.server.reply.Result;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -27,5 +33,27 @@ class RulesTest {
 
         assertThat(world.violation()).isNotNull();
         assertThat(world.violation().detail()).isEqualTo("member 1 has 1 open views of its store, but at most 0 are in use");
+    }
+
+    @Test
+    void aCommitCountsAlthoughItsLeaderStopsInTheSameTurn() {
+        SimulationLogging.disable();
+        World world = new World(1, SimOptions.DEFAULT);
+        SimNode node = new SimNode(world, 1, Bootstrap.founding(new TreeMap<>(Map.of(1L, SimProcess.url(1)))));
+        world.nodes.put(1L, node);
+        node.startAfter(1_000);
+        world.events.run(5 * SECOND_NANOS, () -> true);
+        SimProcess leader = world.running().getFirst();
+        List<WriteResponse> answers = new ArrayList<>();
+        leader.requests().write(KeyWrite.put(Bytes.utf8("k"), Bytes.EMPTY, KeyWrite.UNCONDITIONAL), null, result -> {
+            answers.add(((Result.Ok<WriteResponse>) result).value());
+            node.kill();
+            throw new SimDisk.Crash();
+        });
+        leader.wakeLoop();
+        world.events.run(10 * SECOND_NANOS, () -> true);
+
+        world.rules.stores.written(leader, answers.getFirst(), 0);
+        assertThat(world.violation()).isNull();
     }
 }

@@ -117,6 +117,31 @@ class SnapshotStoreTest {
     }
 
     @Test
+    void aSecondCopyReplacesASnapshotOnlyIfNoValuesAreReadFromIt() {
+        SnapshotStore leader = open(new SimDisk());
+        write(leader, 1, bytes(1000));
+        SnapshotStore store = open(disk);
+        Runnable receive = () -> {
+            try (IncomingSnapshot incoming = store.receive()) {
+                incoming.write(ByteBuffer.wrap(raw(leader, 1)));
+                assertThat(incoming.commit()).isEqualTo(metadata(1));
+            }
+        };
+        receive.run();
+        String name = store.list().getFirst().file();
+        Object first = disk.file(name);
+        ValueFile values = store.openValues(metadata(1));
+        receive.run();
+        assertThat(disk.file(name)).isSameAs(first);
+        assertThat(disk.list()).hasSize(1);
+
+        values.close();
+        disk.file(name).flipBit(4_000);
+        receive.run();
+        assertThat(read(store, 1)).isEqualTo(bytes(1000));
+    }
+
+    @Test
     void listDoesNotWaitForTheDisk() throws IOException {
         AtomicReference<SnapshotStore> opened = new AtomicReference<>();
         Disk slow = (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[]{Disk.class}, (proxy, method, arguments) -> {

@@ -1,0 +1,35 @@
+package dev.raftd.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.api.Paths;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A member returns after the others have changed the membership without it.
+final class MissedChangesIT {
+    @Test
+    void aMajorityWhoseMembersDoNotKnowEachOtherElectsALeader(@TempDir Path dir) throws Exception {
+        try (RealCluster cluster = RealCluster.steady(dir, 3)) {
+            Member first = cluster.awaitLeader();
+            List<Member> followers = cluster.members().stream().filter(member -> member.id != first.id).toList();
+            Member replaced = followers.getFirst();
+            Member absent = followers.getLast();
+            absent.kill();
+            Member added = cluster.joining(4);
+            String body = "{\"id\":4,\"peerUrl\":\"" + cluster.peerUrl(added) + "\"}";
+            assertThat(first.post(Paths.MEMBERS + "/" + replaced.id + "/" + Paths.REPLACE, body).statusCode()).isEqualTo(200);
+            added.start();
+            replaced.awaitExit();
+            assertThat(added.put("before", "kept", "1").statusCode()).isEqualTo(200);
+
+            first.kill();
+            absent.start();
+            absent.awaitStartOrExit();
+            cluster.await("a write through the member that was absent", () -> absent.put("after", "x", "2").statusCode() == 200);
+            assertThat(absent.get(Paths.KV + "/before").body()).contains("kept");
+        }
+    }
+}

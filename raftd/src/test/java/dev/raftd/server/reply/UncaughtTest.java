@@ -1,0 +1,87 @@
+package dev.raftd.server.reply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.raftd.InvariantError;
+import dev.raftd.server.net.EventLoops;
+import dev.raftd.server.process.RepeatedTask;
+import dev.raftd.server.replica.FatalHandler;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class UncaughtTest {
+    private final Thread.UncaughtExceptionHandler former = Thread.getDefaultUncaughtExceptionHandler();
+    private final CompletableFuture<Throwable> halted = new CompletableFuture<>();
+    private final InvariantError broken = new InvariantError("thrown by the test");
+    private final Runnable breaking = () -> {
+        throw broken;
+    };
+
+    @BeforeEach
+    void install() {
+        Uncaught.install(halted::complete);
+    }
+
+    @AfterEach
+    void uninstall() {
+        Thread.setDefaultUncaughtExceptionHandler(former);
+    }
+
+    @Test
+    void aRepeatedTaskHaltsInsteadOfRunningAgain() {
+        assertThatThrownBy(new RepeatedTask("test", breaking)::run).isSameAs(broken);
+        assertThat(halted).isCompletedWithValue(broken);
+    }
+
+    @Test
+    void aThreadHaltsOnlyForABrokenInvariant() throws InterruptedException {
+        Thread.startVirtualThread(() -> {
+            throw new IllegalStateException("thrown by the test");
+        }).join();
+        assertThat(halted).isNotDone();
+        Thread.startVirtualThread(breaking).join();
+        assertThat(halted).isCompletedWithValue(broken);
+    }
+
+    @Test
+    void theActionAfterAFailedStageHalts() {
+        Uncaught.whenComplete(CompletableFuture.failedFuture(new IOException()), (_, _) -> breaking.run());
+        assertThat(halted).isCompletedWithValue(broken);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"now", "later", "rate", "delay"})
+    void aTaskOfAnEventLoopHalts(String kind) {
+        EventLoopGroup loops = EventLoops.create("test", 1);
+        try {
+            switch (kind) {
+                case "later" -> loops.schedule(breaking, 1, TimeUnit.MILLISECONDS);
+                case "rate" -> loops.scheduleAtFixedRate(breaking, 0, 1, TimeUnit.SECONDS);
+                case "delay" -> loops.scheduleWithFixedDelay(breaking, 0, 1, TimeUnit.SECONDS);
+                default -> loops.execute(breaking);
+            }
+            assertThat(halted).succeedsWithin(Duration.ofMinutes(2)).isSameAs(broken);
+        } finally {
+            loops.shutdownGracefully(0, 2, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void anyFailureOfARequiredStepHalts() {
+        FatalHandler fatal = halted::complete;
+        RuntimeException bug = new IllegalStateException("thrown by the test");
+        fatal.runAfter(CompletableFuture.completedFuture(true), Runnable::run, () -> {
+            throw bug;
+        });
+        assertThat(halted).isCompletedWithValue(bug);
+    }
+}
