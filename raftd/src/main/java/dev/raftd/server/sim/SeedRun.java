@@ -46,7 +46,8 @@ public final class SeedRun {
     public Summary run(int threads) throws InterruptedException {
         List<Thread> workers = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
-            workers.add(Thread.ofPlatform().name("seeds-" + i).start(this::work));
+            // between virtual threads, a switch to one of the SimFibers needs no system call
+            workers.add(Thread.ofVirtual().name("seeds-" + i).start(this::work));
         }
         for (Thread worker : workers) {
             worker.join();
