@@ -46,7 +46,8 @@ final class LogReader {
         return new LogRange(marks, lo, hi, unstable == null ? List.of() : unstable);
     }
 
-    /// Called on any other thread, because it may read from the disk.
+    /// Called on any other thread, because it may read from the disk. A truncation during the call can fail the log's check of the
+    /// range, so the callers do not halt for an [dev.raftd.InvariantError].
     List<LogEntry> read(LogRange range) {
         long stableTo = Math.min(range.to, range.marks.unstable().offset() - 1);
         // some entries may have been compacted in the meantime

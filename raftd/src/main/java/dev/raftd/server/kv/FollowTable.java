@@ -1,7 +1,6 @@
 package dev.raftd.server.kv;
 
 import dev.raftd.Invariant;
-import dev.raftd.InvariantError;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
 import dev.raftd.server.kv.Evaluation.StoreChange;
@@ -81,9 +80,7 @@ final class FollowTable {
             case SWITCHED -> before == Phase.SWITCHING && command instanceof FollowCommand.AdvanceSwitch done && done.revision() == revisionBefore;
             case PROMOTED -> isPromotion || before == Phase.SWITCHED;
         };
-        if (!isAllowed) {
-            throw new InvariantError("a copy at revision " + revisionBefore + " changes from " + before + " to " + after);
-        }
+        Invariant.check(isAllowed, "a copy at revision %d is promoted, switched or resumed without the right to it", revisionBefore);
         boolean isCopied = command instanceof FollowCommand.CopyEvents part && part.revision() == store.revision()
                 && part.revision() == revisionBefore + 1;
         Invariant.check(store.revision() == revisionBefore || isCopied || isPromotion,

@@ -165,7 +165,8 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
                 : new HandshakeRefusal(PeerRejection.UNKNOWN_MEMBER, "the sender is " + sender + ", which is not a known member");
     }
 
-    /// Refusing an unknown id would protect nothing, because the sender could also claim a known one. Ids above 2^63-1 are no member's.
+    /// The cluster id and TLS admit a sender, which could also add its id through this port. A guest's incarnation is stored like a
+    /// member's, so that a later loss of its data is detected.
     private boolean mayBeGuest(ClusterView view, KnownPeers knownPeers) {
         return from > 0 && !view.isRemoved(from) && PeerUrl.parse(url) != null && knownPeers.hasRoomForGuest(from);
     }

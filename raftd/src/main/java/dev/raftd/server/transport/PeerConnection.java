@@ -285,7 +285,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         }
         HandshakeRefusal refusal = h.refusal(server.config(), server.peers().get(), server.member().view(), server.senders().known());
         if (refusal != null && refusal.code() == PeerRejection.UNKNOWN_MEMBER) {
-            server.senders().lookup().unknown(h.from(), server.peers().get().urls());
+            server.senders().lookup().unknown(h.from(), server.peers().get().configured());
         }
         if (refusal != null) {
             refuse(ctx, refusal.code(), refusal.detail());

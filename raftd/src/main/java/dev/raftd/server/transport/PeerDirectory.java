@@ -9,7 +9,7 @@ import java.util.function.LongPredicate;
 /// The peers with which a member exchanges messages: the members of its configuration, and guests. Not thread-safe.
 ///
 /// A guest is a sender that the configuration lacks. A member that has missed a change does not know the new members, but one of them may
-/// lead, or need its vote. Guests are kept in memory only, until the log adds or removes them.
+/// lead, or need its vote. The URLs of guests are kept in memory only, until the log adds or removes them.
 final class PeerDirectory {
     /// As many as a cluster can have members. The guest that has not connected for the longest time makes room.
     static final int GUESTS_MAX = 64;
