@@ -48,7 +48,7 @@ final class BatchEncoder {
         }
         new BatchHeader((int) bodyBytes, durable, beforeIndex).encode(out, 0, checksum, at.sequence(), at.offset());
         while (out.hasRemaining()) {
-            out.put((byte) 0);
+            out.put(ZEROS, 0, Math.min(ZEROS.length, out.remaining()));
         }
         return new Encoded(out.flip(), offsets.toArray());
     }
