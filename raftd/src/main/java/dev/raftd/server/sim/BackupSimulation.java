@@ -313,6 +313,7 @@ public final class BackupSimulation {
  throw new RepairWorld.BrokenInvariant(invariant, "the faults have ended, but the leader reports "
                     + leaders().map(leader -> leader.backup().archiver().status()).toList());
 }
+            world.outwaitRepairLimit();
             pass(SECOND / 2);
         }
     }

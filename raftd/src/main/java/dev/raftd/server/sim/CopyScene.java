@@ -14,7 +14,9 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Three members with `--follow` and `--self-repair`, their source, the faults of both, and the passing of time.
 final class CopyScene {
@@ -133,7 +135,7 @@ final class CopyScene {
         long copied = Math.max(status.revision(), copy.copiedRevision);
         if (source.histories.size() == 1 && status.followsSource() && copied < source.history().revision()) {
             long realMillis = (world.events.nowNanos() - source.history().moment(copied + 1).nanos()) / RunParameters.MILLIS;
-            check(status.lagMillis() >= realMillis - NOTICE_MILLIS, "TRUE_LAG", "the lag is " + realMillis + " ms, but " + status);
+            check(status.lagMillis() >= realMillis - NOTICE_MILLIS, "TRUE_LAG", "the lag is " + realMillis + " ms, but " + leader.machine.plan.name() + " reports " + status.lagMillis());
         }
     }
 
@@ -142,10 +144,21 @@ final class CopyScene {
         while (!condition.getAsBoolean()) {
             if (world.events.nowNanos() >= endNanos) {
  throw new RepairWorld.BrokenInvariant(invariant,
-                    "the faults have ended, and the source is at revision " + source.history().revision() + ", but the members report "
-                            + world.running().stream().map(member -> member.driver().status()).toList());
+                    "the faults have ended, and the source is at revision " + source.history().revision() + ", but:"
+ + world.machines.stream().map(machine -> "\n" + machine.plan.name() + " " + describe(machine.member())).collect(Collectors.joining()));
 }
+            world.outwaitRepairLimit();
             pass(SECOND / 2);
         }
+    }
+
+    private static String describe(@Nullable RepairMember member) {
+        FollowStatus status = member == null ? null : member.driver().status();
+        if (status == null) {
+            return "has no copy running";
+        }
+        return "is " + status.state() + " at revision " + status.revision() + (status.verifying() ? ", and verifies" : "")
+                + (status.lastSwitch() == null ? "" : "; its switch is " + status.lastSwitch().step())
+                + (status.problem() == null ? "" : "; " + status.problem());
     }
 }

@@ -168,6 +168,19 @@ final class RepairWorld {
         skippedSeconds += RepairRules.LIMIT_PERIOD_SECONDS;
     }
 
+    /// A machine that has had all its ids of this hour must wait, even after the faults. It must recover when the hour is over.
+    void outwaitRepairLimit() {
+        Instant hourAgo = wallClock().minusSeconds(RepairRules.LIMIT_PERIOD_SECONDS);
+        for (RepairMachine machine : machines) {
+            StartStep.KeepWaiting waiting = machine.waiting();
+            if (waiting != null && waiting.detail().contains("repairs per hour") && admissionsSince(machine, hourAgo) >= POLICY.limit()) {
+                coverage.hit("limit of repairs outwaited");
+                skipAnHour();
+                return;
+            }
+        }
+    }
+
     void loseMessages(int percent) {
         if (percent != lossPercent) {
             trace.line(0, "the network loses " + percent + " % of the messages");
