@@ -44,7 +44,9 @@ final class ExpiredFiles {
             return;
         }
         ArchivedSnapshot kept = expiry.kept();
-        Invariant.check(kept != null && kept.index() == expiry.index() && kept.time().latestMillis() <= reachedMillis - rules.retention().toMillis(),
+        Invariant.check(
+                kept != null && kept.index() == expiry.index()
+                        && kept.time().latestMillis() <= reachedMillis - rules.retention().toMillis(),
                 "the files up to entry %d expire without an old enough snapshot", expiry.index());
         checkOwnPast(expiry, ownIndex);
         Map<ArchivedTimeline, RetentionRules.Expiry> ancestors = expiredAncestors(own);
@@ -76,7 +78,8 @@ final class ExpiredFiles {
     }
 
     private static void checkOwnPast(RetentionRules.Expiry expiry, long ownIndex) {
-        Invariant.check(expiry.index() <= ownIndex, "the files up to entry %d expire, but the cluster's own past ends at %d", expiry.index(),
+        Invariant.check(expiry.index() <= ownIndex, "the files up to entry %d expire, but the cluster's own past ends at %d",
+                expiry.index(),
                 ownIndex);
     }
 

@@ -88,7 +88,7 @@ public final class LoginPool {
                     step.run();
                 } catch (RuntimeException | Error e) {
                     Uncaught.haltIfBroken(e);
-LOG.error("a login failed", e);
+                    LOG.error("a login failed", e);
                 }
             }
         }

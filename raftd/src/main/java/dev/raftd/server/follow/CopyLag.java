@@ -34,7 +34,8 @@ final class CopyLag {
     /// @param askedMillis when the call began
     synchronized void sampled(long revision, long askedMillis, long copyRevision) {
         forgetUpTo(copyRevision);
-        Invariant.check(!hasSample || askedMillis >= contactMillis, "a sample of the time %d follows one of %d", askedMillis, contactMillis);
+        Invariant.check(!hasSample || askedMillis >= contactMillis, "a sample of the time %d follows one of %d", askedMillis,
+                contactMillis);
         long sinceMillis = isInContact(askedMillis) ? askedMillis : currentMillis;
         if (missing.size() == SAMPLES_MAX || (!missing.isEmpty() && missing.getLast().revision == revision)) {
             sinceMillis = missing.removeLast().sinceMillis;

@@ -65,7 +65,8 @@ final class EventPipeline {
         long revision = part.getFirst().modRevision();
         // a source may repeat a revision, which the store ignores
         boolean follows = lastRevision == 0 || revision == lastRevision || (revision == lastRevision + 1 && offset == 0);
-        Invariant.check(follows && part.getLast().modRevision() == revision, "revision %d is copied after revision %d", revision, lastRevision);
+        Invariant.check(follows && part.getLast().modRevision() == revision, "revision %d is copied after revision %d", revision,
+                lastRevision);
         lastRevision = revision;
         CompletableFuture<CopyHost.Outcome> outcome = context.host()
                 .propose(new FollowCommand.CopyEvents(term, revision, offset, isLast, part));

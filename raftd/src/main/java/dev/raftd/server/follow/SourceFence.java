@@ -79,7 +79,8 @@ final class SourceFence {
     }
 
     private void undo(long term, SwitchAttempt attempt) throws SourceException, NotApplied {
-        Invariant.check(attempt.hasAbandoned(attempt.fence()), "the fence of switch %d is cleared before it is given up", attempt.request());
+        Invariant.check(attempt.hasAbandoned(attempt.fence()), "the fence of switch %d is cleared before it is given up",
+                attempt.request());
         var _ = link.call(member -> {
             member.changes().setFence(attempt.fence(), false);
             return member;

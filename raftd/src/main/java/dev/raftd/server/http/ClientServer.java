@@ -154,7 +154,8 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         hasClients |= !channels.isEmpty();
         context.draining().set(true);
         // a stream over the group itself throws if a connection opens or closes meanwhile
-        List.copyOf(channels).stream().map(channel -> channel.eventLoop().submit(Uncaught.reporting(() -> http2.announceShutdown(channel)))).toList()
+        List.copyOf(channels).stream().map(channel -> channel.eventLoop().submit(Uncaught.reporting(() -> http2.announceShutdown(channel))))
+                .toList()
                 .forEach(announced -> announced.awaitUninterruptibly(context.config().limits().times().drainMillis()));
     }
 

@@ -76,8 +76,10 @@ final class FollowTable {
         Phase after = Objects.requireNonNull(state).phase();
         boolean isPromotion = command instanceof FollowCommand.Promote;
         boolean isAllowed = after == before || switch (after) {
-            case STANDBY, FORWARDING, SWITCHING, STOPPED -> before == Phase.STANDBY || before == Phase.FORWARDING || before == Phase.SWITCHING;
-            case SWITCHED -> before == Phase.SWITCHING && command instanceof FollowCommand.AdvanceSwitch done && done.revision() == revisionBefore;
+            case STANDBY, FORWARDING, SWITCHING, STOPPED ->
+                before == Phase.STANDBY || before == Phase.FORWARDING || before == Phase.SWITCHING;
+            case SWITCHED ->
+                before == Phase.SWITCHING && command instanceof FollowCommand.AdvanceSwitch done && done.revision() == revisionBefore;
             case PROMOTED -> isPromotion || before == Phase.SWITCHED;
         };
         Invariant.check(isAllowed, "a copy at revision %d is promoted, switched or resumed without the right to it", revisionBefore);

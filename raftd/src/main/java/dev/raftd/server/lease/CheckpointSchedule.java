@@ -112,7 +112,7 @@ public final class CheckpointSchedule {
         checkpointCount += Boolean.compare(value, tracked.mayHaveCheckpoint);
         tracked.mayHaveCheckpoint = value;
         Invariant.check(checkpointCount >= 0 && checkpointCount <= leases.size(), "%d of %d leases have a checkpoint", checkpointCount,
- leases.size());
+                leases.size());
     }
 
     void renewed(long lease, long tick, long endTick) {

@@ -126,7 +126,7 @@ public final class StreamedResponse extends OutputStream {
             return null;
         } catch (Exception | Error e) {
             Uncaught.haltIfBroken(e);
-// Jackson wraps the exceptions of a collection that it writes
+            // Jackson wraps the exceptions of a collection that it writes
             return e.getCause() instanceof AbortedException aborted ? aborted : e;
         } finally {
             ReferenceCountUtil.release(chunk);

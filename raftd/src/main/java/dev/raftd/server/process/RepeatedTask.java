@@ -17,7 +17,7 @@ public record RepeatedTask(String name, Runnable task) implements Runnable {
             task.run();
         } catch (RuntimeException | Error e) {
             Uncaught.haltIfBroken(e);
-LOG.error("{} failed and will run again", name, e);
+            LOG.error("{} failed and will run again", name, e);
         }
     }
 }

@@ -64,7 +64,7 @@ final class RotatingFile {
             append(RecordingFormat.frame(piece));
             failing = false;
         } catch (IOException | RuntimeException | Error e) {
-Uncaught.haltIfBroken(e);
+            Uncaught.haltIfBroken(e);
             lostEvents += piece.events();
             fail(e);
         }

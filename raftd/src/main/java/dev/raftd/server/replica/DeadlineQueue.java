@@ -39,7 +39,8 @@ final class DeadlineQueue<T extends DeadlineQueue.Item> {
 
     void add(T item) {
         long deadlineTick = ((Item) item).deadlineTick;
-        Invariant.check(deadlineTick >= lastDeadlineTick, "the deadline %d is queued behind the deadline %d", deadlineTick, lastDeadlineTick);
+        Invariant.check(deadlineTick >= lastDeadlineTick, "the deadline %d is queued behind the deadline %d", deadlineTick,
+                lastDeadlineTick);
         lastDeadlineTick = deadlineTick;
         ((Item) item).queue = items;
         items.add(item);

@@ -75,7 +75,8 @@ final class PendingChanges {
                     change.reply.failed(ChangeRules.inProgress(a.confChangeRefused()));
                     return;
                 }
-                Invariant.check(lastChangeIndex <= raft.basicStatus().applied(), "the change %d is proposed before the change %d is applied",
+                Invariant.check(lastChangeIndex <= raft.basicStatus().applied(),
+                        "the change %d is proposed before the change %d is applied",
                         a.index(), lastChangeIndex);
                 lastChangeIndex = a.index();
                 change.index = a.index();

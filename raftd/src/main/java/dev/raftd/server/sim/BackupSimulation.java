@@ -310,9 +310,9 @@ public final class BackupSimulation {
         long endNanos = world.events.nowNanos() + RECOVERY_NANOS;
         while (!condition.getAsBoolean()) {
             if (world.events.nowNanos() >= endNanos) {
- throw new RepairWorld.BrokenInvariant(invariant, "the faults have ended, but the leader reports "
-                    + leaders().map(leader -> leader.backup().archiver().status()).toList());
-}
+                throw new RepairWorld.BrokenInvariant(invariant, "the faults have ended, but the leader reports "
+                        + leaders().map(leader -> leader.backup().archiver().status()).toList());
+            }
             world.outwaitRepairLimit();
             pass(SECOND / 2);
         }

@@ -135,7 +135,8 @@ final class CopyScene {
         long copied = Math.max(status.revision(), copy.copiedRevision);
         if (source.histories.size() == 1 && status.followsSource() && copied < source.history().revision()) {
             long realMillis = (world.events.nowNanos() - source.history().moment(copied + 1).nanos()) / RunParameters.MILLIS;
-            check(status.lagMillis() >= realMillis - NOTICE_MILLIS, "TRUE_LAG", "the lag is " + realMillis + " ms, but " + leader.machine.plan.name() + " reports " + status.lagMillis());
+            check(status.lagMillis() >= realMillis - NOTICE_MILLIS, "TRUE_LAG",
+                    "the lag is " + realMillis + " ms, but " + leader.machine.plan.name() + " reports " + status.lagMillis());
         }
     }
 
@@ -143,10 +144,11 @@ final class CopyScene {
         long endNanos = world.events.nowNanos() + RECOVERY_NANOS;
         while (!condition.getAsBoolean()) {
             if (world.events.nowNanos() >= endNanos) {
- throw new RepairWorld.BrokenInvariant(invariant,
-                    "the faults have ended, and the source is at revision " + source.history().revision() + ", but:"
- + world.machines.stream().map(machine -> "\n" + machine.plan.name() + " " + describe(machine.member())).collect(Collectors.joining()));
-}
+                throw new RepairWorld.BrokenInvariant(invariant,
+                        "the faults have ended, and the source is at revision " + source.history().revision() + ", but:"
+                                + world.machines.stream().map(machine -> "\n" + machine.plan.name() + " " + describe(machine.member()))
+                                        .collect(Collectors.joining()));
+            }
             world.outwaitRepairLimit();
             pass(SECOND / 2);
         }

@@ -98,7 +98,8 @@ final class DurabilityRules {
         boolean isDurable = isLogDurable(process) && (state.term() > m.term() || state.term() == m.term() && log.lastIndex() >= m.index());
         if (!isDurable) {
             world.violated(Rule.PROMISE_DURABLE, "member " + process.id() + " acknowledges up to " + m.index() + " in term " + m.term()
-                    + ", but its disk has entries up to " + log.lastIndex() + ", " + StateText.of(state) + "; not synced: " + unsyncedFile(process));
+                    + ", but its disk has entries up to " + log.lastIndex() + ", " + StateText.of(state) + "; not synced: "
+                    + unsyncedFile(process));
         }
         Promises promises = promises(process.id());
         promises.term = Math.max(promises.term, m.term());

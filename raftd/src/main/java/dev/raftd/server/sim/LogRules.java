@@ -209,7 +209,8 @@ final class LogRules {
             if (known == null) {
                 elected(process, observed);
             } else if (known != process.id()) {
-                world.violated(Rule.ELECTION_SAFETY, "term " + status.term() + " has two leaders: member " + known + " and member " + process.id());
+                world.violated(Rule.ELECTION_SAFETY,
+                        "term " + status.term() + " has two leaders: member " + known + " and member " + process.id());
             }
             if (observed.changes.size() > 1) {
                 world.violated(Rule.CONFIGURATION, "leader " + process.id() + " has uncommitted changes at " + observed.changes);

@@ -100,7 +100,8 @@ final class RepairWorld {
         } catch (BrokenInvariant e) {
             violation = violation(e.invariant, String.valueOf(e.getMessage()));
         } catch (RuntimeException | Error e) {
-            violation = violation("NO_BUG", ErrorText.withStackTrace(e instanceof AssertionError && e.getCause() != null ? e.getCause() : e));
+            violation = violation("NO_BUG",
+                    ErrorText.withStackTrace(e instanceof AssertionError && e.getCause() != null ? e.getCause() : e));
         }
         return new SimulationResult(seed, violation, events.steps(), events.nowNanos(), events.hash(), coverage.counts());
     }

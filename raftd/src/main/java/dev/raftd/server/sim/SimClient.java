@@ -161,7 +161,8 @@ final class SimClient {
             process.read(op.serializable, answer -> world.events.after(delay(), () -> readAnswered(op, process, answered, answer)));
         } else {
             RequestId id = op.idempotencyKey == null ? null : new RequestId.IdempotencyKey(op.idempotencyKey);
-            process.requests().write(world.users.root(), command, id, answer -> reply(process, answered, () -> written(op, process, answer)));
+            process.requests().write(world.users.root(), command, id,
+                    answer -> reply(process, answered, () -> written(op, process, answer)));
         }
         process.wakeLoop();
     }

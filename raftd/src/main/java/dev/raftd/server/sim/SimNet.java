@@ -94,7 +94,8 @@ final class SimNet {
         private void retryWhenOpen() {
             if (!isBlocked()) {
                 long now = world.events.nowNanos();
-                blocked.forEach(each -> world.events.after(RETRY_NANOS - (now - each.sinceNanos) % RETRY_NANOS, () -> arrive(each.arrival)));
+                blocked.forEach(
+                        each -> world.events.after(RETRY_NANOS - (now - each.sinceNanos) % RETRY_NANOS, () -> arrive(each.arrival)));
                 blocked.clear();
             } else if (!blocked.isEmpty()) {
                 world.events.at(Math.max(cutUntilNanos, clogUntilNanos), this::retryWhenOpen);

@@ -213,7 +213,8 @@ final class StoreRules {
         ConfState known = confs.putIfAbsent(index, conf);
         if (known != null && !known.equals(conf)) {
             world.violated(Rule.CONFIGURATION,
-                    "at index " + index + " member " + process.id() + " has " + StateText.of(conf) + ", but another member had " + StateText.of(known));
+                    "at index " + index + " member " + process.id() + " has " + StateText.of(conf) + ", but another member had "
+                            + StateText.of(known));
         }
         if (known == null) {
             Map.Entry<Long, ConfState> before = confs.lowerEntry(index);

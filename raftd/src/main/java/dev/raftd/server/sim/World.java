@@ -50,7 +50,7 @@ final class World {
     void violated(Rule rule, String detail) {
         if (violation == null) {
             violation = new Violation(rule.name(), detail, events.nowNanos(), trace.last(),
- trace.lastSteps(id -> "member " + id, this::describe));
+                    trace.lastSteps(id -> "member " + id, this::describe));
             events.stop();
         }
     }

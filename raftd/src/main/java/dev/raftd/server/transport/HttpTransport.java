@@ -126,7 +126,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
         }
         PeerLink link = new PeerLink(
                 new PeerLinkContext(id, url, dialer, config.limits(), this::handshake, receiver, snapshots, view, metrics,
- () -> peers.isConfigured(id)));
+                        () -> peers.isConfigured(id)));
         link.start();
         link.startTimer();
         return link;

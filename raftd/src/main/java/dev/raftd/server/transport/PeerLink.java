@@ -261,7 +261,7 @@ final class PeerLink {
             return stream();
         } catch (RuntimeException | Error e) {
             Uncaught.haltIfBroken(e);
-LOG.error("the connection to peer {} failed", context.name(), e);
+            LOG.error("the connection to peer {} failed", context.name(), e);
             return new DisconnectReason("internal_error", e.toString());
         }
     }

@@ -150,7 +150,8 @@ class RepairMutantTest {
     private static void find(Mutant mutant, LongFunction<String> runner, Expected expected)
             throws IOException, ReflectiveOperationException {
         @SuppressWarnings("unchecked")
-        LongFunction<String> simulation = (LongFunction<String>) new MutantClasses(MutantClasses.compile(mutant.sourcesWithoutAssertions(TOP)))
+        LongFunction<String> simulation = (LongFunction<String>) new MutantClasses(
+                MutantClasses.compile(mutant.sourcesWithoutAssertions(TOP)))
                 .loadClass(runner.getClass().getName()).getConstructor().newInstance();
         long seed = LongStream.range(expected.seed, expected.seed + SEEDS_MAX).filter(s -> simulation.apply(s).equals(expected.invariant))
                 .findFirst().orElseThrow(() -> new AssertionError("no seed finds " + mutant.name() + ": " + mutant.why()));

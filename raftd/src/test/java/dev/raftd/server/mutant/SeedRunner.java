@@ -24,6 +24,8 @@ public final class SeedRunner implements LongFunction<String> {
     public String apply(long seed) {
         SimulationResult outcome = Simulation.run(seed, options);
         Violation found = outcome.violation();
-        return found == null || found.invariant().equals(INCONCLUSIVE) ? "" : outcome.steps() + " " + found.invariant() + " " + found.detail();
+        return found == null || found.invariant().equals(INCONCLUSIVE)
+                ? ""
+                : outcome.steps() + " " + found.invariant() + " " + found.detail();
     }
 }
