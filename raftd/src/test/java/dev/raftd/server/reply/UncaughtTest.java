@@ -22,9 +22,10 @@ final class UncaughtTest {
     private final Thread.UncaughtExceptionHandler former = Thread.getDefaultUncaughtExceptionHandler();
     private final CompletableFuture<Throwable> halted = new CompletableFuture<>();
     private final InvariantError broken = new InvariantError("thrown by the test");
-    private final Runnable breaking = () -> {
+
+    private void fail() {
         throw broken;
-    };
+    }
 
     @BeforeEach
     void install() {
@@ -38,7 +39,7 @@ final class UncaughtTest {
 
     @Test
     void aRepeatedTaskHaltsInsteadOfRunningAgain() {
-        assertThatThrownBy(new RepeatedTask("test", breaking)::run).isSameAs(broken);
+        assertThatThrownBy(new RepeatedTask("test", this::fail)::run).isSameAs(broken);
         assertThat(halted).isCompletedWithValue(broken);
     }
 
@@ -48,13 +49,13 @@ final class UncaughtTest {
             throw new IllegalStateException("thrown by the test");
         }).join();
         assertThat(halted).isNotDone();
-        Thread.startVirtualThread(breaking).join();
+        Thread.startVirtualThread(this::fail).join();
         assertThat(halted).isCompletedWithValue(broken);
     }
 
     @Test
     void theActionAfterAFailedStageHalts() {
-        Uncaught.whenComplete(CompletableFuture.failedFuture(new IOException()), (_, _) -> breaking.run());
+        Uncaught.whenComplete(CompletableFuture.failedFuture(new IOException()), (_, _) -> fail());
         assertThat(halted).isCompletedWithValue(broken);
     }
 
@@ -64,10 +65,10 @@ final class UncaughtTest {
         EventLoopGroup loops = EventLoops.create("test", 1);
         try {
             switch (kind) {
-                case "later" -> loops.schedule(breaking, 1, TimeUnit.MILLISECONDS);
-                case "rate" -> loops.scheduleAtFixedRate(breaking, 0, 1, TimeUnit.SECONDS);
-                case "delay" -> loops.scheduleWithFixedDelay(breaking, 0, 1, TimeUnit.SECONDS);
-                default -> loops.execute(breaking);
+                case "later" -> loops.schedule(this::fail, 1, TimeUnit.MILLISECONDS);
+                case "rate" -> loops.scheduleAtFixedRate(this::fail, 0, 1, TimeUnit.SECONDS);
+                case "delay" -> loops.scheduleWithFixedDelay(this::fail, 0, 1, TimeUnit.SECONDS);
+                default -> loops.execute(this::fail);
             }
             assertThat(halted).succeedsWithin(Duration.ofMinutes(2)).isSameAs(broken);
         } finally {
