@@ -17,6 +17,8 @@ final class DurabilityRules {
     /// The data that a member's disk must still contain after a crash.
     private static final class Promises {
         long term;
+        /// The highest index that the member has ever acknowledged.
+        long acknowledgedIndex;
         long voteTerm;
         long vote;
         /// The last term in which the member's vote for itself was on disk.
@@ -71,6 +73,7 @@ final class DurabilityRules {
                     checkAcknowledgement(process, m);
                 }
             }
+            case MSG_HEARTBEAT -> checkHeartbeat(process, m);
             case MSG_HEARTBEAT_RESP -> checkTerm(process, m);
             case MSG_READ_INDEX -> checkReadIndexId(process, m);
             default -> {}
@@ -103,7 +106,14 @@ final class DurabilityRules {
         }
         Promises promises = promises(process.id());
         promises.term = Math.max(promises.term, m.term());
+        promises.acknowledgedIndex = Math.max(promises.acknowledgedIndex, m.index());
         recordDurableLog(process);
+    }
+
+    /// A follower accepts the commit index of a heartbeat without comparing any entry.
+    private void checkHeartbeat(SimProcess process, Message m) {
+        world.check(m.commit() <= promises(m.to()).acknowledgedIndex, Rule.COMMITTED_STAYS,
+                "leader %d tells member %d to commit entry %d, which it has not acknowledged", process.id(), m.to(), m.commit());
     }
 
     /// A member that has reported a term must not be in an older one after a crash.
