@@ -8,6 +8,7 @@ import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.Requester;
 import dev.raftd.server.replica.CommandResult;
 import dev.raftd.server.reply.Reply;
+import dev.raftd.server.reply.Result;
 import dev.raftd.server.sim.SimSource.MemberCondition;
 import java.util.List;
 import java.util.Objects;
@@ -108,6 +109,18 @@ final class CopyScene {
     static void propose(RepairMember member, Command command, Reply<CommandResult> reply) {
         member.replica.requests().write(Requester.MEMBER, command, null, reply);
         member.machine.run(member::work);
+    }
+
+    /// Waits for the effect of a command. Like an operator, it repeats the command after an error, which an election can cause.
+    void request(RepairMember member, Command command, String invariant, BooleanSupplier hasEffect) {
+        boolean[] isDue = {true};
+        await(invariant, () -> {
+            if (isDue[0] && !hasEffect.getAsBoolean()) {
+                isDue[0] = false;
+                propose(member, command, result -> isDue[0] = result instanceof Result.Failed);
+            }
+            return hasEffect.getAsBoolean();
+        });
     }
 
     boolean all(Predicate<RepairMember> condition) {

@@ -160,8 +160,8 @@ public final class FollowSimulation {
     private FollowStatus.VerifyResult verify() {
         RepairMember member = random.pick(world.running());
         long before = world.running().stream().mapToLong(each -> each.turns.store().appliedIndex()).max().orElseThrow();
-        propose(member, new FollowCommand.RequestVerification());
-        scene.await("CATCHES_UP", () -> Stream.ofNullable(status(member).verification()).anyMatch(last -> last.request() > before));
+        scene.request(member, new FollowCommand.RequestVerification(), "CATCHES_UP",
+                () -> Stream.ofNullable(status(member).verification()).anyMatch(last -> last.request() > before));
         FollowStatus.VerifyResult result = Objects.requireNonNull(status(member).verification());
         world.coverage.hit("verdict: " + result.verdict());
         return result;

@@ -2,6 +2,7 @@ package dev.raftd.server.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.server.kv.FollowCommand;
 import org.junit.jupiter.api.Test;
 
 final class CopySceneTest {
@@ -15,5 +16,18 @@ final class CopySceneTest {
         });
         assertThat(result.violation()).isNull();
         assertThat(result.coverage()).containsEntry("limit of repairs outwaited", 1L);
+    }
+
+    @Test
+    void aRequestThatADeposedLeaderLosesIsRepeated() {
+        SimulationResult result = CopyScene.run(1, scene -> () -> {
+            scene.healCopy();
+            RepairMember leader = scene.leaders().findFirst().orElseThrow();
+            scene.world.separate(leader.machine);
+            scene.world.events.after(10 * RepairWorld.SECOND, scene::healNetwork);
+            scene.request(leader, new FollowCommand.RequestVerification(), "CATCHES_UP",
+                    () -> CopyScene.status(leader).verification() != null);
+        });
+        assertThat(result.violation()).isNull();
     }
 }
