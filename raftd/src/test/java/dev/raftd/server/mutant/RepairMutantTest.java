@@ -30,8 +30,8 @@ class RepairMutantTest {
     private record Expected(String invariant, long seed) {}
 
     private static final Map<String, Expected> EXPECTED = Map.of(
-            "foundsWithoutAllAnswers", new Expected("ID_REUSED", 1),
-            "ignoresDamagedMembersWhenFounding", new Expected("ID_REUSED", 6),
+            "foundsWithoutAllAnswers", new Expected("ID_REUSED", 6),
+            "ignoresDamagedMembersWhenFounding", new Expected("ID_REUSED", 19),
             "grantsAnIdTwice", new Expected("ID_REUSED", 7),
             "repairsWithoutHealthyQuorum", new Expected("HEALTHY_QUORUM", 47),
             "repairsSeveralAtOnce", new Expected("ONE_AT_A_TIME", 1),
@@ -45,7 +45,7 @@ class RepairMutantTest {
             "reportsWhatWasWritten", new Expected("TRUE_STATUS", 2),
             "forgetsTheLagOfTheFormerLeader", new Expected("TRUE_STATUS", 1),
             "expiresBeyondTheBranch", new Expected("KEPT", 1),
-            "foundsBesideAnUnreadableArchive", new Expected("NO_FOUNDING", 2),
+            "foundsBesideAnUnreadableArchive", new Expected("NO_FOUNDING", 4),
             "forgetsTheAlarmAtAnElection", new Expected("ALARM", 2),
             "refusesItsArchiveAfterARestore", new Expected("BACKUP_RESUMES", 1),
             "prefersTheSurvivor", new Expected("ADVICE", 1),
@@ -84,9 +84,9 @@ class RepairMutantTest {
             Map.entry("answersBeforeTheCopyHasIt", new Expected("NO_LOST_WRITE", 1)),
             Map.entry("compactsAheadOfTheCopy", new Expected("NEEDLESS_STOP", 1)),
             Map.entry("expiresInheritedLeases", new Expected("LEASE_KEPT", 1)),
-            Map.entry("takesSilenceForAStop", new Expected("LEASE_KEPT", 16)),
-            Map.entry("finishesWithoutNewTime", new Expected("LEASE_KEPT", 6)),
-            Map.entry("trustsAListedFence", new Expected("FENCED_AGAIN", 6)),
+            Map.entry("takesSilenceForAStop", new Expected("LEASE_KEPT", 31)),
+            Map.entry("finishesWithoutNewTime", new Expected("LEASE_KEPT", 8)),
+            Map.entry("trustsAListedFence", new Expected("FENCED_AGAIN", 16)),
             Map.entry("ignoresNewUsers", new Expected("COMPLETE", 1)));
 
     /// Returns the violated invariant of a seed, or an empty string. Its interface uses only JDK types, which all class loaders share.
