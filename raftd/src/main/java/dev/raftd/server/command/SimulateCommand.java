@@ -109,7 +109,7 @@ final class SimulateCommand implements Callable<Integer> {
             long first = seed != null ? seed : new SecureRandom().nextLong(1, FIRST_SEED_MAX);
             long count = seeds != null ? seeds : time != null ? Long.MAX_VALUE - first : seed != null ? 1 : 100;
             SeedRun run = new SeedRun(first, count,
-                    next -> run(next, options),
+                    next -> count > 1 ? announced(run(next, options)) : run(next, options),
                     this::hasTimeLeft, this::showProgress);
             SeedRun.Summary summary = run.run(threads);
             clearProgress();
@@ -131,6 +131,16 @@ final class SimulateCommand implements Callable<Integer> {
                 Simulation.trace(first, options).forEach(out()::println);
             }
             return summary.violations().isEmpty() ? ExitStatus.OK : ExitStatus.FINDINGS;
+        }
+
+        /// The reports follow at the end, which an interrupted search does not reach.
+        private SimulationResult announced(SimulationResult result) {
+            Violation violation = result.violation();
+            if (violation != null) {
+                clearProgress();
+                System.err.println("found: " + violation.invariant() + " with --seed " + result.seed());
+            }
+            return result;
         }
 
         private SimulationResult run(long next, SimOptions options) {

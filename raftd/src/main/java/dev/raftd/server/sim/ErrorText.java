@@ -15,7 +15,7 @@ final class ErrorText {
         StringBuilder text = new StringBuilder(of(cause));
         StackTraceElement[] stack = cause.getStackTrace();
         for (int i = 0; i < Math.min(FRAMES, stack.length); i++) {
-            text.append(i == 0 ? " at " : " < ").append(stack[i].getClassName().replaceFirst(".*\\.", "")).append('.')
+            text.append(i == 0 ? "\nat " : " < ").append(stack[i].getClassName().replaceFirst(".*\\.", "")).append('.')
                     .append(stack[i].getMethodName()).append(':').append(stack[i].getLineNumber());
         }
         return text.toString();

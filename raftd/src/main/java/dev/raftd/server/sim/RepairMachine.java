@@ -87,7 +87,7 @@ final class RepairMachine {
 
     /// Cuts the power. The machine stays off.
     void stop() {
-        trace("stops");
+        trace("loses power");
         process++;
         repair = null;
         published = null;
@@ -124,6 +124,9 @@ final class RepairMachine {
         } catch (SimDisk.Crash _) {
             world.coverage.hit("power cut during a write");
             restart();
+        } catch (RuntimeException | Error e) {
+            world.failsOn(this);
+            throw e;
         }
     }
 

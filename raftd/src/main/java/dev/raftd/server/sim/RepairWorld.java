@@ -15,6 +15,7 @@ import dev.raftd.server.storage.LogConfig;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -75,6 +76,8 @@ final class RepairWorld {
     private final Map<Long, Admission> admissions = new TreeMap<>();
     private final Map<Long, Long> hashes = new TreeMap<>();
     private int lossPercent;
+    /// Names the machine in whose step the run has failed, if any.
+    private String failurePlace = "";
     private long skippedSeconds = 1_800_000_000;
 
     /// @param sizes         the possible numbers of founders
@@ -106,9 +109,13 @@ final class RepairWorld {
         return new SimulationResult(seed, violation, events.steps(), events.nowNanos(), events.hash(), coverage.counts());
     }
 
+    void failsOn(RepairMachine machine) {
+        failurePlace = failurePlace.isEmpty() ? "on " + machine.plan.name() + ": " : failurePlace;
+    }
+
     private Violation violation(String invariant, String detail) {
         LongFunction<RepairMachine> machine = number -> machines.get((int) number - 1);
-        return new Violation(invariant, detail, events.nowNanos(), List.of(),
+        return new Violation(invariant, failurePlace + detail, events.nowNanos(), List.of(),
                 trace.lastSteps(number -> machine.apply(number).plan.name(), number -> machine.apply(number).describe()));
     }
 
@@ -217,7 +224,7 @@ final class RepairWorld {
     /// A second start of an id on a new directory would forget votes and entries. For a founder, it would also create a second cluster.
     void started(RepairMachine machine, StartStep.RunMember run, boolean isNewDirectory) {
         coverage.hit("start: " + run.kind());
-        machine.trace("starts with the id " + run.id() + ": " + run.kind());
+        machine.trace("starts with the id " + run.id() + " to " + run.kind().name().toLowerCase(Locale.ROOT) + " the cluster");
         check(startedIds.add(run.id()) || !isNewDirectory, "ID_REUSED",
                 machine.plan.name() + " starts with the id " + run.id() + " on an empty volume, but that id has run before");
         check(clusterId != 0, "NO_FOUNDING", machine.plan.name() + " starts with the id " + run.id() + ", although there is an archive");

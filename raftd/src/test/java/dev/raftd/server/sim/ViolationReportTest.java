@@ -47,6 +47,14 @@ final class ViolationReportTest {
     }
 
     @Test
+    void aFailureInTheStepOfAMachineNamesThatMachine() {
+        RepairWorld world = new RepairWorld(7, List.of(3), 16 << 10);
+        world.machines.forEach(RepairMachine::stop);
+        SimulationResult result = world.run(() -> world.machines.get(1).run(() -> RepairWorld.check(false, "LIMIT", "too many")));
+        assertThat(ViolationReport.of(7, result.violation())).contains("  on m2: too many").endsWith("rule LIMIT, seed 7; involved: m2");
+    }
+
+    @Test
     void seedsAreGroupedByRule() {
         assertThat(ViolationReport.byRule(List.of(violating(1, "READ"), violating(2, "LEASE"), violating(3, "READ"))))
                 .containsExactly("seeds by rule:", "  LEASE (1): 2", "  READ (2): 1 3");
