@@ -81,6 +81,11 @@ final class Candidate implements Role {
 
     private StepResult countVote(Message m) {
         raft.log.receivedVote(m, raft.term);
+        if (learnsCommit(m) && raft.raftLog.hasUnappliedConfChange()) {
+            // the next campaign uses the new voters
+            raft.becomeFollower(raft.term, LocalNodes.NONE);
+            return StepResult.DONE;
+        }
         raft.tracker.recordVote(m.from(), !m.reject());
         hasOwnVote |= m.from() == raft.id && !m.reject();
         VoteTally tally = raft.tracker.tallyVotes();
@@ -95,6 +100,13 @@ final class Candidate implements Role {
             case PENDING -> {}
         }
         return StepResult.DONE;
+    }
+
+    /// Unlike in etcd, a response to a pre-vote may name an entry that was committed in this node's term or before. Without a leader,
+    /// that is the only way to learn of a change after which the vote of a removed node is no longer needed.
+    private boolean learnsCommit(Message m) {
+        boolean isForThisTerm = m.term() == (m.reject() ? raft.term : raft.term + 1);
+        return state == StateType.PRE_CANDIDATE && isForThisTerm && m.logTerm() > 0 && raft.raftLog.maybeCommit(m.logTerm(), m.commit());
     }
 
     /// The node's own vote counts only once it is durable. Otherwise the node could become leader, forget the term in a crash, and win the

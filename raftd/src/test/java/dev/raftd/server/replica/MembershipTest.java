@@ -634,6 +634,28 @@ class MembershipTest {
     }
 
     @Test
+    void aCandidateLearnsFromARemovedLeaderThatItNeedsNoVote() {
+        TestCluster two = TestCluster.of(2, 5);
+        long removed = two.leader();
+        long remaining = 3 - removed;
+        long index = two.put(removed, "a", "1").index() + 1;
+        two.holds = m -> m.type() == MessageType.MSG_APP_RESP;
+        two.replica(removed).requests().change(new MemberChange.Remove(removed), false, _ -> {});
+        two.settle();
+        // the leader gets the longer log, so it rejects the vote, and the other member misses the commit
+        two.cut(removed, remaining);
+        two.replica(removed).requests().write(TestCluster.put("b", "2"), null, _ -> {});
+        two.settle();
+        two.holds = _ -> false;
+        two.until("the removal", () -> two.store(removed).wasRemoved(removed));
+        assertThat(two.store(remaining).appliedIndex()).isLessThan(index);
+
+        two.heal();
+        two.until("a leader", () -> two.replica(remaining).leader() == remaining);
+        assertThat(two.get(remaining, "a")).isEqualTo("1");
+    }
+
+    @Test
     void longPeerUrlsAreRejected() {
         String url = "http://" + "a".repeat(600) + ":2380";
         assertThat(failure(ask(new MemberChange.Add(4, url, true))).code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);

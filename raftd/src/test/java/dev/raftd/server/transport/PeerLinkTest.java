@@ -1,6 +1,8 @@
 package dev.raftd.server.transport;
 
-import dev.raftd.InvariantError;
+import static dev.raftd.server.transport.HttpTransportTest.heartbeat;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
 import dev.raftd.raftpb.Message;
@@ -9,9 +11,6 @@ import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.incarnation.IncarnationHistory;
 import dev.raftd.server.transport.TransportConfig.LinkLimits;
 import dev.raftd.server.transport.TransportConfig.TransportLimits;
-import static dev.raftd.server.transport.HttpTransportTest.heartbeat;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Connecting, detecting a silent peer, and reconnecting.
+/// Connecting, detecting a silent peer, and reconnecting. The receiver does not know its own URL, so only the link of the test connects to it.
 class PeerLinkTest {
     private static final int SILENCE_MILLIS = 500;
     private static final int BACKOFF_MILLIS_MAX = 60_000;
@@ -60,13 +59,13 @@ class PeerLinkTest {
     }
 
     @Test
-    void anInvariantErrorClosesTheConnectionButNotTheLink() throws Exception {
+    void anUnexpectedErrorClosesTheConnectionButNotTheLink() throws Exception {
         try (TestPeer a = new TestPeer(1); TestPeer b = new TestPeer(2)) {
-            b.transport.members(Map.of(1L, a.url(), 2L, b.url()));
+            b.transport.members(Map.of(1L, a.url()));
             PeerLink link = link(a, b.url(), peer -> {
                 if (handshakes.get() == 0) {
                     handshakes.incrementAndGet();
-                    throw new InvariantError("thrown by the test");
+                    throw new IllegalStateException("thrown by the test");
                 }
                 return handshake(peer);
             });
@@ -79,7 +78,7 @@ class PeerLinkTest {
     @Test
     void theConnectionToASilentPeerIsClosed() throws Exception {
         try (TestPeer a = new TestPeer(1); TestPeer b = new TestPeer(2)) {
-            b.transport.members(Map.of(1L, a.url(), 2L, b.url()));
+            b.transport.members(Map.of(1L, a.url()));
             PeerLink link = link(a, b.url(), this::handshake);
             long startNanos = System.nanoTime();
             while (handshakes.get() == 0 || System.nanoTime() - startNanos < TimeUnit.MILLISECONDS.toNanos(2 * SILENCE_MILLIS)) {
@@ -105,7 +104,7 @@ class PeerLinkTest {
     @Tag("soak-deadlines")
     void anIdlePeriodDoesNotCountAsSilenceOfThePeer() throws Exception {
         try (TestPeer a = new TestPeer(1); TestPeer b = new TestPeer(2)) {
-            b.transport.members(Map.of(1L, a.url(), 2L, b.url()));
+            b.transport.members(Map.of(1L, a.url()));
             PeerLink link = link(a, b.url(), this::handshake);
             // a new connection resets this time, so it is set again until a message has arrived
             do {
@@ -241,7 +240,7 @@ class PeerLinkTest {
     @Timeout(TestPeer.WAIT_SECONDS)
     void smallAndLargeMessagesArriveInOrder() throws Exception {
         try (TestPeer a = new TestPeer(1); TestPeer b = new TestPeer(2)) {
-            b.transport.members(Map.of(1L, a.url(), 2L, b.url()));
+            b.transport.members(Map.of(1L, a.url()));
             PeerLink link = link(a, b.url(), this::handshake);
             link.send(append(1, 1));
             b.received.take();
