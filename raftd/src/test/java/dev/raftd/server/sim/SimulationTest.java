@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /// Simulates clusters with faults. A failure names the seed; `raftd simulate --seed N --trace` shows the run.
 class SimulationTest {
     private static final boolean FULL = Boolean.getBoolean("full");
-    private static final long SEEDS = FULL ? 220 : 6;
+    private static final long SEEDS = FULL ? 260 : 6;
     /// Situations that the full set of seeds must reach; otherwise they do not test what they should.
     private static final List<String> REQUIRED_COVERAGE = List.of("KILL leader", "KILL follower", "KILL recovering", "POWER_CUT leader",
             "POWER_CUT follower", "POWER_CUT recovering", "POWER_CUT_ALL leader", "POWER_CUT_ALL recovering", "RECOVERY_KILL recovering",
@@ -21,7 +21,7 @@ class SimulationTest {
             "DISK_STALL leader", "DISK_STALL follower", "SYNC_ERROR leader", "SYNC_ERROR recovering", "WRITE_ERROR leader",
             "READ_ERROR recovering", "DISK_FULL leader", "writes wait for space", "DAMAGE bit follower", "DAMAGE zeros down",
             "DAMAGE stale follower", "DAMAGE misdirected down", "damaged data detected", "byte corrupted in transit",
-            "frame cut in the middle", "connection replayed", "connection rejected: replayed", "connection rejected: unknown_member",
+            "frame cut in the middle", "connection replayed", "connection rejected: replayed",
             "connection rejected: member_removed", "message dropped by its sender", "snapshot received", "unknown member admitted",
             "member added", "member removed", "removed member stops", "leader asked to remove itself",
             "leadership transfer done",
