@@ -26,6 +26,7 @@ import java.util.function.Supplier;
 /// a fault is injected into one member, and the others must not be affected. [FailoverCheck] precedes that fault.
 final class RecoveryPhase {
     private static final int TIMEOUT_ELECTIONS = 60;
+    private static final int REGULAR_LOOKS = 30;
     private static final int FAULT_ELECTIONS = 12;
     private static final int COMPACTED_CHANGES = 3;
     /// The longest TTL among the leases that expire during a run, measured on the slowest clock.
@@ -222,10 +223,15 @@ final class RecoveryPhase {
     }
 
     /// Runs until there is no problem, or until the time limit. Returns the remaining problem, or an empty string.
-    private String await(Supplier<String> problem) {
+    String await(Supplier<String> problem) {
         String remaining = problem.get();
-        for (int i = 0; i < TIMEOUT_ELECTIONS && !remaining.isEmpty() && !world.events.isStopped(); i++) {
-            runFor(world.parameters.electionNanos());
+        long election = world.parameters.electionNanos();
+        long leftNanos = TIMEOUT_ELECTIONS * election;
+        for (int i = 0; leftNanos > 0 && !remaining.isEmpty() && !world.events.isStopped(); i++) {
+            // at a fixed interval, every look could meet a periodic entry in flight, such as a lease checkpoint
+            long nanos = Math.min(leftNanos, i < REGULAR_LOOKS ? election : random.between(election / 2, election));
+            leftNanos -= nanos;
+            runFor(nanos);
             remaining = problem.get();
         }
         return world.events.isStopped() ? "" : remaining;

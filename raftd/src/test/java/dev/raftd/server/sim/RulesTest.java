@@ -56,4 +56,16 @@ class RulesTest {
         world.rules.stores.written(leader, answers.getFirst(), 0);
         assertThat(world.violation()).isNull();
     }
+
+    @Test
+    void aPeriodicMomentOfLagIsNoLastingProblem() {
+        World world = new World(1, SimOptions.DEFAULT);
+        RecoveryPhase phase = new RecoveryPhase(world, new Nemesis(world), List.of(), List.of());
+        long election = world.parameters.electionNanos();
+        assertThat(phase.await(() -> world.events.nowNanos() % election < election / 10 ? "behind" : "")).isEmpty();
+
+        long startNanos = world.events.nowNanos();
+        assertThat(phase.await(() -> "behind")).isEqualTo("behind");
+        assertThat(world.events.nowNanos() - startNanos).isEqualTo(60 * election);
+    }
 }
