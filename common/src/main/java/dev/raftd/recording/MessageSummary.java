@@ -78,13 +78,22 @@ public record MessageSummary(MessageType type, long from, long to, int entries, 
     }
 
     /// Summarizes a message that was passed to `step`.
-    static MessageSummary of(Message m) {
+    static MessageSummary of(Message received) {
+        Message m = asInReady(received);
         Snapshot s = m.snapshot();
         long snapshot = s == null ? 0 : hash(s);
         EntriesDigest list = digest(m.entries());
         long key = key(m.type(), m.from(), m.to(), m.term(), m.logTerm(), m.index(), list.hash, m.commit(), snapshot, m.reject() ? 1 : 0,
                 m.rejectHint(), hash(m.context()), m.vote());
         return new MessageSummary(m.type(), m.from(), m.to(), list.count, key);
+    }
+
+    /// A member adds a committed entry to a pre-vote message after it has recorded the Ready.
+    private static Message asInReady(Message m) {
+        if (m.type() == MessageType.MSG_PRE_VOTE) {
+            return m.toBuilder().commit(0).rejectHint(0).build();
+        }
+        return m.type() == MessageType.MSG_PRE_VOTE_RESP ? m.toBuilder().commit(0).logTerm(0).build() : m;
     }
 
     /// The message from another member that an event contains, or null.
