@@ -1,6 +1,5 @@
 package dev.raftd.server.archive;
 
-import dev.raftd.Invariant;
 import dev.raftd.backup.BackupException;
 import dev.raftd.backup.BackupReader;
 import dev.raftd.server.archive.ArchiveSource.LocalSnapshot;
@@ -87,8 +86,6 @@ final class SnapshotUploader {
         if (upload == null || upload.archived.index() > writer.archived().index()) {
             return upload == null;
         }
-        Invariant.check(upload.archived.index() <= writer.archived().index(), "snapshot %d is archived before its chunks",
-                upload.archived.index());
         writer.claim().requireValid();
         if (target.create(upload.archived.name(), upload.file.sizeBytes(), new SnapshotStream(upload.file))) {
             damaged.names().remove(upload.archived.name());

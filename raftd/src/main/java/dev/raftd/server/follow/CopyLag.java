@@ -56,7 +56,6 @@ final class CopyLag {
         long sinceMillis = !isInContact(nowMillis)
                 ? currentMillis
                 : missing.isEmpty() ? nowMillis : missing.element().sinceMillis;
-        Invariant.check(isInContact(nowMillis) || sinceMillis <= currentMillis, "the lag shrinks while the source is silent");
         return new Reading(sourceRevision, contactMillis, currentMillis, Math.max(0, nowMillis - sinceMillis));
     }
 
