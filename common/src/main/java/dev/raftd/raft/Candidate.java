@@ -81,9 +81,7 @@ final class Candidate implements Role {
 
     private StepResult countVote(Message m) {
         raft.log.receivedVote(m, raft.term);
-        if (learnsCommit(m) && raft.raftLog.hasUnappliedConfChange()) {
-            // the next campaign uses the new voters
-            raft.becomeFollower(raft.term, LocalNodes.NONE);
+        if (namesCommit(m) && raft.learnCommit(m.logTerm(), m.commit())) {
             return StepResult.DONE;
         }
         raft.tracker.recordVote(m.from(), !m.reject());
@@ -104,9 +102,9 @@ final class Candidate implements Role {
 
     /// Unlike in etcd, a response to a pre-vote may name an entry that was committed in this node's term or before. Without a leader,
     /// that is the only way to learn of a change after which the vote of a removed node is no longer needed.
-    private boolean learnsCommit(Message m) {
+    private boolean namesCommit(Message m) {
         boolean isForThisTerm = m.term() == (m.reject() ? raft.term : raft.term + 1);
-        return state == StateType.PRE_CANDIDATE && isForThisTerm && m.logTerm() > 0 && raft.raftLog.maybeCommit(m.logTerm(), m.commit());
+        return state == StateType.PRE_CANDIDATE && isForThisTerm && m.logTerm() > 0;
     }
 
     /// The node's own vote counts only once it is durable. Otherwise the node could become leader, forget the term in a crash, and win the

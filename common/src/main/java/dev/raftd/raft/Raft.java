@@ -247,6 +247,9 @@ final class Raft {
         boolean noVoteOrLeader = vote == LocalNodes.NONE && lead == LocalNodes.NONE;
         boolean canVote = vote == m.from() || noVoteOrLeader || isPreVote && m.term() > term;
         if (!canVote || !raftLog.isUpToDate(m.logTerm(), m.index())) {
+            if (isPreVote) {
+                learnFromPreVote(m);
+            }
             rejectVote(m, canVote ? VoteRefusal.Reason.LOG_OLDER : VoteRefusal.Reason.GIVEN);
             return StepResult.DONE;
         }
@@ -258,6 +261,30 @@ final class Raft {
             vote = m.from();
         }
         return StepResult.DONE;
+    }
+
+    /// Unlike in etcd, a request for a pre-vote may name a committed entry, by `commit` and its term in `rejectHint`. A node that blocks the
+    /// election with a longer log may not know that it has become a voter, or who the others are. It also takes the sender's term: the entry
+    /// may have been committed in that term, and the sender ignores a response from an earlier one.
+    private void learnFromPreVote(Message request) {
+        if (request.rejectHint() == 0 || isLeader()) {
+            return;
+        }
+        if (request.term() - 1 > term) {
+            becomeFollower(request.term() - 1, LocalNodes.NONE);
+        }
+        learnCommit(request.rejectHint(), request.commit());
+    }
+
+    /// Commits up to an entry that was committed in this node's term or before, if the log has it.
+    ///
+    /// @return whether that ended a campaign, because the next one must use the new voters
+    boolean learnCommit(long entryTerm, long index) {
+        boolean endsCampaign = raftLog.maybeCommit(entryTerm, index) && role instanceof Candidate && raftLog.hasUnappliedConfChange();
+        if (endsCampaign) {
+            becomeFollower(term, LocalNodes.NONE);
+        }
+        return endsCampaign;
     }
 
     private void rejectVote(Message m, VoteRefusal.Reason reason) {

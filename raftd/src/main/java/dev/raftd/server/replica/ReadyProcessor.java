@@ -540,7 +540,7 @@ final class ReadyProcessor implements ReadyHandler {
             } else {
                 journeys.sent(m);
                 counters.messagesSent.increment();
-                parts.transport.send(m);
+                parts.transport.send(PreVoteHints.add(m, view, raft::term));
             }
         }
         if (!delayed.isEmpty()) {

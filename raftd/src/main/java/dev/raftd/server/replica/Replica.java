@@ -191,17 +191,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         @Override
         public void send(Message response) {
             counters.messagesSent.increment();
-            transport.send(response.type() == MessageType.MSG_PRE_VOTE_RESP ? withCommit(response) : response);
-        }
-
-        /// Tells a pre-candidate of the last applied entry. It must not learn of a commit from a term after its own, because it would
-        /// then acknowledge that index to a deposed leader with another log.
-        private Message withCommit(Message response) {
-            MemberView view = processor.view();
-            long index = view.store().appliedIndex();
-            long term = log.term(index);
-            long candidateTerm = response.reject() ? response.term() : response.term() - 1;
-            return term > 0 && view.term() <= candidateTerm ? response.toBuilder().commit(index).logTerm(term).build() : response;
+            transport.send(PreVoteHints.add(response, processor.view(), log::term));
         }
 
         @Override
