@@ -3,6 +3,7 @@ package dev.raftd.server.replica;
 import dev.raftd.raft.BasicStatus;
 import dev.raftd.raft.LogState;
 import dev.raftd.raft.RawNode;
+import dev.raftd.raft.VoteRefusal;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.server.kv.StoreState;
@@ -81,6 +82,11 @@ public final class ReplicaTurns {
 
     public BasicStatus status() {
         return raft.basicStatus();
+    }
+
+    /// The last vote that this member has refused each candidate.
+    public List<VoteRefusal> refusals() {
+        return raft.diagnostics().refusals();
     }
 
     public LogState log() {

@@ -2,6 +2,7 @@ package dev.raftd.server.sim;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.raft.BasicStatus;
+import dev.raftd.raft.VoteRefusal;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.Operation;
@@ -33,7 +34,7 @@ final class FailoverCheck {
         ONE_FOLLOWER
     }
 
-    private enum LeaderFault {
+    enum LeaderFault {
         KILL,
         /// The process closes its connections and announces its exit, but its port stays open.
         EXIT,
@@ -140,7 +141,7 @@ final class FailoverCheck {
         }
     }
 
-    private void requireNewLeader(LeaderFault fault) {
+    void requireNewLeader(LeaderFault fault) {
         world.coverage.hit("failover " + fault);
         world.trace.line(leader.id(), "has the fault " + fault);
         if (fault != LeaderFault.SILENCE && random.percent(50)) {
@@ -155,13 +156,36 @@ final class FailoverCheck {
             }
             case SILENCE -> world.net.isolate(leader.id(), Long.MAX_VALUE / 4);
         }
-        // a silent leader's last entry, such as a lease checkpoint, may have missed the first candidate
-        boolean haveEqualLogs = followers.stream().allMatch(f -> f.turns().log().lastIndex() == leader.turns().log().lastIndex());
-        long limitTicks = fault != LeaderFault.SILENCE ? 3 : world.parameters.electionTicks() * (haveEqualLogs ? 1L : 2L) + 2;
-        runFor(limitTicks * tickNanos, () -> followers.stream().anyMatch(follower -> follower.isLeader() || !expectsLeader(follower)));
+        if (fault == LeaderFault.SILENCE) {
+            requireElectionAfterTimeout();
+        } else {
+            requireLeaderWithin(fault, world.events.nowNanos(), 3);
+        }
+    }
+
+    /// The first follower must campaign in time, and win unless another one refuses it. That one may have received the leader's last entry
+    /// or heartbeat later, or alone. Then it is the turn of the next followers.
+    private void requireElectionAfterTimeout() {
+        long startNanos = world.events.nowNanos();
+        long timeoutTicks = world.parameters.electionTicks();
+        List<VoteRefusal> earlier = refusals();
+        runFor((timeoutTicks + 2) * tickNanos, this::isDecided);
+        requireLeaderWithin(LeaderFault.SILENCE, startNanos, (refusals().equals(earlier) ? timeoutTicks : 2 * timeoutTicks) + 2);
+    }
+
+    private List<VoteRefusal> refusals() {
+        return followers.stream().flatMap(follower -> follower.turns().refusals().stream()).toList();
+    }
+
+    private void requireLeaderWithin(LeaderFault fault, long startNanos, long limitTicks) {
+        world.events.run(startNanos + limitTicks * tickNanos, () -> !isDecided());
         world.check(followers.stream().anyMatch(SimProcess::isLeader) || world.events.isStopped(), Rule.FAILOVER,
-                "%s: leader %d of term %d is not replaced within %d ticks, or clients are turned away before that", fault, leader.id(),
-                term, limitTicks);
+                "%s: the followers of term %d elect no leader within %d ticks, or clients are turned away before that", fault, term,
+                limitTicks);
+    }
+
+    private boolean isDecided() {
+        return followers.stream().anyMatch(follower -> follower.isLeader() || !expectsLeader(follower));
     }
 
     private static boolean expectsLeader(SimProcess follower) {

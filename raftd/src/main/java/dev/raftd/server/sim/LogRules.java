@@ -38,6 +38,8 @@ final class LogRules {
     /// The hash of the log up to an entry, by index and term.
     private final LongMap prefixHashes = new LongMap();
     private final ObservedLog committed = new ObservedLog();
+    /// The last index that the leader of each term committed.
+    private final TreeMap<Long, Long> commitsByTerm = new TreeMap<>(Map.of(0L, 0L));
 
     LogRules(World world) {
         this.world = world;
@@ -153,6 +155,9 @@ final class LogRules {
 
     private void checkCommits(SimProcess process, ObservedProcess observed, BasicStatus status, LogState log) {
         long to = Math.min(log.committed(), log.lastIndex());
+        if (to > committed.last()) {
+            commitsByTerm.put(observed.log.term(to), to);
+        }
         for (long i = Math.max(observed.commit + 1, log.firstIndex()); i <= to; i++) {
             checkCommit(process, observed, status, i);
         }
@@ -222,7 +227,8 @@ final class LogRules {
     private void elected(SimProcess process, ObservedProcess observed) {
         world.coverage.hit("leader elected");
         world.trace.line(process.id(), "leads in term " + observed.term);
-        long last = committed.last();
+        // late votes can elect a member after a later term has committed entries; such a leader commits nothing
+        long last = commitsByTerm.floorEntry(observed.term).getValue();
         if (!observed.log.holds(last, committed.term(last))) {
             world.violated(Rule.LEADER_COMPLETENESS, "leader " + process.id() + " of term " + observed.term + " lacks the committed entry "
                     + committed.term(last) + "/" + last);

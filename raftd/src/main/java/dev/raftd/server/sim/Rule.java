@@ -6,7 +6,7 @@ enum Rule {
     ELECTION_SAFETY,
     /// Entries with the same index and term are equal, and so are all entries before them.
     LOG_MATCHING,
-    /// A new leader has all committed entries.
+    /// A new leader has all entries that were committed in earlier terms.
     LEADER_COMPLETENESS,
     /// Stores at the same applied index are equal on all members.
     STATE_MACHINE_SAFETY,

@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.WriteResponse;
+import dev.raftd.raft.StateType;
 import dev.raftd.server.kv.KeyWrite;
-import dev.raftd.server.replica.Bootstrap;
 import dev.raftd.server.reply.Result;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /// Checks that run after every step report a violation without waiting for the end of the run.
@@ -19,11 +18,8 @@ class RulesTest {
 
     @Test
     void aLeakedViewIsReportedAlthoughItsProcessCrashesLater() {
-        SimulationLogging.disable();
-        World world = new World(1, SimOptions.DEFAULT);
-        SimNode node = new SimNode(world, 1, Bootstrap.founding(new TreeMap<>(Map.of(1L, SimProcess.url(1)))));
-        world.nodes.put(1L, node);
-        node.startAfter(1_000);
+        World world = IdleWorlds.starting(1, 1);
+        SimNode node = world.node(1);
         world.events.run(5 * SECOND_NANOS, () -> true);
         assertThat(world.violation()).isNull();
 
@@ -37,11 +33,8 @@ class RulesTest {
 
     @Test
     void aCommitCountsAlthoughItsLeaderStopsInTheSameTurn() {
-        SimulationLogging.disable();
-        World world = new World(1, SimOptions.DEFAULT);
-        SimNode node = new SimNode(world, 1, Bootstrap.founding(new TreeMap<>(Map.of(1L, SimProcess.url(1)))));
-        world.nodes.put(1L, node);
-        node.startAfter(1_000);
+        World world = IdleWorlds.starting(1, 1);
+        SimNode node = world.node(1);
         world.events.run(5 * SECOND_NANOS, () -> true);
         SimProcess leader = world.running().getFirst();
         List<WriteResponse> answers = new ArrayList<>();
@@ -67,5 +60,21 @@ class RulesTest {
         long startNanos = world.events.nowNanos();
         assertThat(phase.await(() -> "behind")).isEqualTo("behind");
         assertThat(world.events.nowNanos() - startNanos).isEqualTo(60 * election);
+    }
+
+    @Test
+    void aMemberThatLateVotesElectNeedsNoEntryOfALaterTerm() {
+        World world = IdleWorlds.starting(1, 3);
+        Predicate<SimProcess> isCandidate = member -> member.turns().status().state() == StateType.CANDIDATE;
+        IdleWorlds.runUntil(world, () -> world.running().stream().anyMatch(isCandidate));
+        SimProcess late = world.running().stream().filter(isCandidate).findFirst().orElseThrow();
+        long term = late.turns().status().term();
+        late.node().pause(3 * world.parameters.electionNanos());
+
+        ObservedLog committed = world.rules.logs.committed();
+        IdleWorlds.runUntil(world, () -> committed.term(committed.last()) > term);
+        assertThat(world.rules.logs.leader(term)).isZero();
+        world.net.cut(world.leader().id(), late.id(), 10 * world.parameters.electionNanos());
+        IdleWorlds.runUntil(world, () -> world.rules.logs.leader(term) == late.id());
     }
 }

@@ -1,0 +1,39 @@
+package dev.raftd.server.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class FailoverCheckTest {
+    private final World world = LongStream.iterate(1, seed -> seed + 1).mapToObj(seed -> IdleWorlds.starting(seed, 3))
+            .filter(FailoverCheckTest::settles).findFirst().orElseThrow();
+    private final SimProcess leader = world.leader();
+    private final List<SimProcess> followers = world.running().stream().filter(member -> member != leader).toList();
+    private final FailoverCheck check = new FailoverCheck(world, leader, world.running());
+
+    /// With a timeout of 15 ticks, the second follower's turn comes three ticks after that of the first.
+    private static boolean settles(World world) {
+        IdleWorlds.runElections(world, 4);
+        return world.parameters.electionTicks() == 15 && new FailoverCheck(world, world.leader(), world.running()).isApplicable();
+    }
+
+    @Test
+    void theSecondFollowerMayWinIfTheFirstMissedTheLastHeartbeats() {
+        world.net.cut(leader.id(), followers.getFirst().id(), world.parameters.electionNanos());
+        world.events.run(world.events.nowNanos() + 2 * world.parameters.tickMillis() * RunParameters.MILLIS, () -> true);
+        check.requireNewLeader(FailoverCheck.LeaderFault.SILENCE);
+
+        assertThat(world.violation()).isNull();
+        assertThat(world.leader()).isSameAs(followers.getLast());
+    }
+
+    @Test
+    void aLateCampaignIsAViolation() {
+        followers.getFirst().node().pause(world.parameters.electionNanos() * 3 / 2);
+        check.requireNewLeader(FailoverCheck.LeaderFault.SILENCE);
+
+        assertThat(world.violation().detail()).contains("elect no leader within 17 ticks");
+    }
+}
