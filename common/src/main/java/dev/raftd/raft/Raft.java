@@ -270,6 +270,11 @@ final class Raft {
         if (request.rejectHint() == 0 || isLeader()) {
             return;
         }
+        // a higher term can depose a leader, so it is only worth taking if the two nodes disagree on the voters
+        boolean isNoVoter = !promotable() && raftLog.applied() == raftLog.committed();
+        if (!isNoVoter && !raftLog.wouldCommitConfChange(request.rejectHint(), request.commit())) {
+            return;
+        }
         if (request.term() - 1 > term) {
             becomeFollower(request.term() - 1, LocalNodes.NONE);
         }

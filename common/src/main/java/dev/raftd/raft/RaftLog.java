@@ -245,9 +245,18 @@ final class RaftLog {
 
     /// Like [#hasUnappliedConfChange()], but reads at most `pagesMax` pages.
     boolean hasUnappliedConfChange(long pagesMax) {
-        long next = applied + 1;
-        for (long pages = 0; next <= committed && pages < pagesMax; pages++) {
-            List<Entry> page = slice(next, committed + 1, maxApplyingBytes);
+        return hasConfChange(applied + 1, committed, pagesMax);
+    }
+
+    /// Whether this log has an entry, and committing it would commit a configuration change.
+    boolean wouldCommitConfChange(long term, long index) {
+        return index > committed && matchTerm(term, index) && hasConfChange(committed + 1, index, Long.MAX_VALUE);
+    }
+
+    private boolean hasConfChange(long first, long last, long pagesMax) {
+        long next = first;
+        for (long pages = 0; next <= last && pages < pagesMax; pages++) {
+            List<Entry> page = slice(next, last + 1, maxApplyingBytes);
             Invariant.check(page != null && !page.isEmpty(), "unapplied entries from %d cannot be read", next);
             for (int i = 0; i < page.size(); i++) {
                 if (page.get(i).type() != EntryType.NORMAL) {

@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A message between nodes, or between a node and its storage threads. The type determines the meaning of the other fields.
 ///
-/// @param logTerm    MsgApp: term of the entry before the first one; votes: term of the candidate's last entry
+/// @param logTerm    MsgApp: term of the entry before the first one; votes: term of the candidate's last entry; MsgPreVoteResp: term of `commit`
 /// @param index      MsgApp: index before the first entry; MsgAppResp: the index matched or rejected
 /// @param commit     the sender's commit index, limited to what the receiver may use
 /// @param snapshot   MsgSnap, and MsgStorageAppend with a snapshot to install
-/// @param rejectHint MsgAppResp: the index that the follower suggests probing next (with `logTerm`)
+/// @param rejectHint MsgAppResp: the index that the follower suggests probing next (with `logTerm`); MsgPreVote: term of `commit`
 /// @param context    opaque application data (ReadIndex), or the marker of a forced campaign in vote requests
 /// @param vote       MsgStorageAppend: the vote to store
 /// @param responses  MsgStorageAppend and MsgStorageApply: messages to send once the work is done

@@ -504,7 +504,7 @@ final class ReadyProcessor implements ReadyHandler {
         if (ready.softState() != null) {
             updateLeader(ready.softState());
         } else if (!ready.hardState().isEmpty() && ready.hardState().term() != view.term()) {
-            // the same leader was re-elected, and no Ready reported the leaderless period in between
+            // only the term changed: without a leader, or because the same one was re-elected between two Readys
             updateLeader(new SoftState(view.leader(), view.state()));
         }
         measureCommits(ready);

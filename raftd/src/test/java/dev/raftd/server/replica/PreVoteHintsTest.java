@@ -3,12 +3,14 @@ package dev.raftd.server.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.MembersResponse;
+import dev.raftd.api.WriteResponse;
+import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.membership.MemberChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// In each case, the election needs the member with the longest log, and only some members know that a change is committed.
+/// Elections that need the member with the longest log, while only some members know that a change is committed.
 class PreVoteHintsTest {
     private static List<Long> followers(TestCluster cluster, long leader) {
         return cluster.nodes.keySet().stream().filter(id -> id != leader).toList();
@@ -83,5 +85,20 @@ class PreVoteHintsTest {
         cluster.heal();
         cluster.until("a leader", () -> others.contains(cluster.replica(others.getFirst()).leader()));
         assertThat(cluster.get(others.getFirst(), "a")).isEqualTo("1");
+    }
+
+    @Test
+    void aPreVoteRaisesNoTermWhileTheMembersAgreeOnTheVoters() {
+        TestCluster cluster = TestCluster.of(3, 1);
+        long leader = cluster.leader();
+        List<Long> others = followers(cluster, leader);
+        WriteResponse known = cluster.put(leader, "a", "1");
+        cluster.put(leader, "b", "2");
+        cluster.kill(others.getFirst());
+        cluster.start(others.getFirst()).received(Message.builder(MessageType.MSG_PRE_VOTE).from(others.getLast()).to(others.getFirst())
+                .term(known.term() + 2).logTerm(known.term()).index(known.index()).rejectHint(known.term()).commit(known.index()).build());
+        cluster.tick(3 * TestCluster.ELECTION_TICKS);
+
+        assertThat(cluster.put(leader, "c", "3").term()).isEqualTo(known.term());
     }
 }
