@@ -168,13 +168,16 @@ final class FailoverCheck {
     private void requireElectionAfterTimeout() {
         long startNanos = world.events.nowNanos();
         long timeoutTicks = world.parameters.electionTicks();
-        List<VoteRefusal> earlier = refusals();
+        List<VoteRefusal> earlier = followers.stream().flatMap(follower -> follower.turns().refusals().stream()).toList();
         runFor((timeoutTicks + 2) * tickNanos, this::isDecided);
-        requireLeaderWithin(LeaderFault.SILENCE, startNanos, (refusals().equals(earlier) ? timeoutTicks : 2 * timeoutTicks) + 2);
+        boolean isRefused = followers.stream().anyMatch(follower -> follower.turns().refusals().stream()
+                .anyMatch(refusal -> !earlier.contains(refusal) && hasHeardMore(follower, refusal)));
+        requireLeaderWithin(LeaderFault.SILENCE, startNanos, (isRefused ? 2 * timeoutTicks : timeoutTicks) + 2);
     }
 
-    private List<VoteRefusal> refusals() {
-        return followers.stream().flatMap(follower -> follower.turns().refusals().stream()).toList();
+    private boolean hasHeardMore(SimProcess follower, VoteRefusal refusal) {
+        return follower.turns().log().lastIndex() > refusal.index()
+                || world.rules.leaderHeardNanos(follower.id()) > world.rules.leaderHeardNanos(refusal.candidate());
     }
 
     private void requireLeaderWithin(LeaderFault fault, long startNanos, long limitTicks) {

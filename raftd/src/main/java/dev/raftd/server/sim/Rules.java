@@ -1,6 +1,7 @@
 package dev.raftd.server.sim;
 
 import dev.raftd.raftpb.Message;
+import dev.raftd.raftpb.MessageType;
 
 /// Runs the checks at the right times; each group of invariants has its own class.
 final class Rules {
@@ -9,6 +10,7 @@ final class Rules {
     final DurabilityRules durability;
     final StoreRules stores;
     private final ElectionRules elections;
+    private final LongMap leaderHeardNanos = new LongMap();
 
     Rules(World world) {
         this.world = world;
@@ -62,7 +64,15 @@ final class Rules {
     /// A process received a message.
     void received(SimProcess process, Message m) {
         elections.received(process, m.from());
+        if (m.type() == MessageType.MSG_HEARTBEAT || m.type() == MessageType.MSG_APP) {
+            leaderHeardNanos.put(process.id(), world.events.nowNanos());
+        }
         durability.received(process, m);
+    }
+
+    /// When a member last received a heartbeat or entries.
+    long leaderHeardNanos(long member) {
+        return leaderHeardNanos.get(member, 0);
     }
 
     /// A process accepted a connection.

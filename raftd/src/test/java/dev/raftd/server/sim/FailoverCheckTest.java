@@ -4,19 +4,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FailoverCheckTest {
-    private final World world = LongStream.iterate(1, seed -> seed + 1).mapToObj(seed -> IdleWorlds.starting(seed, 3))
-            .filter(FailoverCheckTest::settles).findFirst().orElseThrow();
+    private final World world = settledWorlds().findFirst().orElseThrow();
     private final SimProcess leader = world.leader();
     private final List<SimProcess> followers = world.running().stream().filter(member -> member != leader).toList();
     private final FailoverCheck check = new FailoverCheck(world, leader, world.running());
 
     /// With a timeout of 15 ticks, the second follower's turn comes three ticks after that of the first.
+    private static Stream<World> settledWorlds() {
+        return LongStream.iterate(1, seed -> seed + 1).mapToObj(seed -> IdleWorlds.starting(seed, 3))
+                .filter(world -> world.parameters.electionTicks() == 15).filter(FailoverCheckTest::settles);
+    }
+
     private static boolean settles(World world) {
         IdleWorlds.runElections(world, 4);
-        return world.parameters.electionTicks() == 15 && new FailoverCheck(world, world.leader(), world.running()).isApplicable();
+        return new FailoverCheck(world, world.leader(), world.running()).isApplicable();
+    }
+
+    @Test
+    void aSilentLeaderIsReplacedInTimeWheneverTheMembersTick() {
+        assertThat(settledWorlds().limit(25)).allSatisfy(each -> {
+            new FailoverCheck(each, each.leader(), each.running()).requireNewLeader(FailoverCheck.LeaderFault.SILENCE);
+            assertThat(each.violation()).isNull();
+        });
     }
 
     @Test
