@@ -221,6 +221,11 @@ final class LogWriter {
         return wakeUps.tryAcquire(timeoutMillis, TimeUnit.MILLISECONDS);
     }
 
+    /// Whether [#await] would return at once.
+    boolean isWoken() {
+        return wakeUps.availablePermits() > 0;
+    }
+
     /// Whether there is queued work.
     boolean isDue() {
         return !queue.isEmpty() || !backlog.isEmpty();

@@ -54,6 +54,11 @@ public final class ReplicaTurns {
         return replica.writer.isDue();
     }
 
+    /// Whether new work or a failure would end the log writer's wait for space.
+    public boolean isWriterWoken() {
+        return replica.writer.isWoken();
+    }
+
     /// A new term that no message depends on is synced only when the log writer is idle.
     public boolean isTermDurable() {
         return replica.writer.durableTerm() == raft.basicStatus().term();

@@ -317,7 +317,7 @@ final class SimProcess {
     // the log writer
 
     private void wakeWriter() {
-        if (turns != null && !writing && fullUntilNanos <= world.events.nowNanos() && turns.isWriterDue()) {
+        if (turns != null && !writing && (fullUntilNanos <= world.events.nowNanos() || turns.isWriterWoken()) && turns.isWriterDue()) {
             writerAt(world.events.nowNanos() + 1_000 + random.below(20_000));
         }
     }
@@ -351,6 +351,7 @@ final class SimProcess {
         }
         switch (written) {
             case WORKED -> {
+                fullUntilNanos = 0;
                 wroteSinceIdle = true;
                 long turn = ++writerTurns;
                 world.events.after(IDLE_NANOS, () -> idle(turn));
