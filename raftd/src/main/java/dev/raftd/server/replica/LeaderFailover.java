@@ -2,6 +2,7 @@ package dev.raftd.server.replica;
 
 import dev.raftd.raft.BasicStatus;
 import dev.raftd.raft.RawNode;
+import dev.raftd.raft.StateType;
 import dev.raftd.raft.StepResult;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.raftpb.Message;
@@ -11,6 +12,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Replaces a leader whose process has ended, without waiting for the election timeout.
@@ -26,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 ///    member, the fault is more likely in the network than in the leader.
 /// 4. The longest log goes first, then the lowest id. A member that knows a better candidate takes no turn, and drops the requests of
 ///    worse ones. Otherwise two members could grant each other's pre-votes and then split the vote.
+/// 5. With five or more voters, requests that cross can still split it. A candidate that has neither won nor lost when all witnesses have
+///    voted knows that no other has won, and takes turns again in the new term.
 ///
 /// Has no clock and does no I/O. Confined to the raft loop, except for [#admitsPreVote].
 final class LeaderFailover {
@@ -69,8 +73,8 @@ final class LeaderFailover {
     /// The state since the end of the leader's stream. A probe marks the suspicion that started it, so a late result has no effect.
     private static final class Suspicion implements Runnable {
         final long leader;
-        final long term;
         final Set<Long> witnesses;
+        long term;
         long startNanos;
         long endNanos;
         /// The time of the next probe or turn, and the pause after it.
@@ -172,6 +176,15 @@ final class LeaderFailover {
         }
         endedStreams.clear();
         Suspicion current = suspicion;
+        if (current != null && isCountingVotes(current, status, nowNanos)) {
+            if (!haveAllVoted(current)) {
+                current.dueNanos = current.endNanos;
+                return false;
+            }
+            current.term = status.term();
+            best = ownCandidacy(status);
+            scheduleTurns(current, nowNanos);
+        }
         if (current == null || !holds(current, status, nowNanos)) {
             endSuspicion();
             return false;
@@ -189,8 +202,24 @@ final class LeaderFailover {
         started.dueNanos = nowNanos;
         started.pauseNanos = turnNanos / PROBES_PER_TURN;
         suspicion = started;
+        best = ownCandidacy(status);
+    }
+
+    private @Nullable Candidacy ownCandidacy(BasicStatus status) {
         long lastIndex = raft.logState().lastIndex();
-        best = host.mayLead() ? new Candidacy(self, status.term() + 1, raft.term(lastIndex), lastIndex) : null;
+        return host.mayLead() ? new Candidacy(self, status.term() + 1, raft.term(lastIndex), lastIndex) : null;
+    }
+
+    private static boolean isCountingVotes(Suspicion current, BasicStatus status, long nowNanos) {
+        return current.isForgotten && status.state() == StateType.CANDIDATE && status.term() > current.term
+                && nowNanos - current.endNanos < 0;
+    }
+
+    private boolean haveAllVoted(Suspicion current) {
+        Set<Long> voted = raft.diagnostics().votes().keySet();
+        ConfState conf = host.conf();
+        return Stream.concat(conf.voters().stream(), conf.votersOutgoing().stream())
+                .filter(voter -> voter == self || current.witnesses.contains(voter)).allMatch(voted::contains);
     }
 
     private void endSuspicion() {
@@ -243,13 +272,17 @@ final class LeaderFailover {
         host.leaderDown(hasExited ? "its process announced its exit" : "its connection ended and its peer port refuses new ones");
         raft.forgetLeader();
         current.isForgotten = true;
-        current.dueNanos = nowNanos + LeaderTimeout.rank(self, host.conf(), current.witnesses) * turnNanos;
-        current.pauseNanos = current.witnesses.size() * turnNanos + turnNanos;
+        scheduleTurns(current, nowNanos);
         if (current.bestRequest != null) {
             // the core ignored this request while it knew a leader
             raft.step(current.bestRequest);
         }
         return true;
+    }
+
+    private void scheduleTurns(Suspicion current, long nowNanos) {
+        current.dueNanos = nowNanos + LeaderTimeout.rank(self, host.conf(), current.witnesses) * turnNanos;
+        current.pauseNanos = current.witnesses.size() * turnNanos + turnNanos;
     }
 
     private boolean takeTurn(Suspicion current, long nowNanos) {

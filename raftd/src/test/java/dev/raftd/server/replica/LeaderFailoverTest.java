@@ -253,6 +253,23 @@ final class LeaderFailoverTest {
     }
 
     @Test
+    void aSplitVoteIsRepeatedInTurnsOnceAllWitnessesHaveVoted() {
+        TestFollower candidate = new TestFollower(3, new ConfState(List.of(1L, 2L, 3L, 4L, 5L), List.of(), List.of(), List.of(), false));
+        candidate.leaderDies();
+        candidate.pass(20);
+        candidate.receive(Message.builder(MessageType.MSG_PRE_VOTE_RESP).from(4).term(TERM + 1));
+        candidate.receive(Message.builder(MessageType.MSG_PRE_VOTE_RESP).from(5).term(TERM + 1));
+        candidate.receive(Message.builder(MessageType.MSG_VOTE_RESP).from(2).term(TERM + 1).reject(true));
+        candidate.receive(Message.builder(MessageType.MSG_VOTE_RESP).from(4).term(TERM + 1));
+        candidate.pass(180);
+        assertThat(candidate.turns).containsExactly(20L);
+
+        candidate.receive(Message.builder(MessageType.MSG_VOTE_RESP).from(5).term(TERM + 1).reject(true));
+        candidate.pass(2_000);
+        assertThat(candidate.turns).containsExactly(20L, 220L, 300L, 460L);
+    }
+
+    @Test
     void aMemberThatMustNotLeadOnlyVotes() {
         first.mayLead = false;
         first.leaderDies();
