@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// The last phase of a run. First, a quorum is healed and must serve requests. Then all members are healed and must converge. Finally,
@@ -237,6 +238,24 @@ final class RecoveryPhase {
         return world.events.isStopped() ? "" : remaining;
     }
 
+    /// Like [#await], but starts again while the lag has shrunk by an entry per election timeout. The narrowest flow control sends one entry per
+    /// round trip, so no fixed time is enough for every backlog.
+    String awaitWhileCatchingUp(LongSupplier lag, Supplier<String> problem) {
+        String remaining;
+        long before;
+        do {
+            before = lag.getAsLong();
+            remaining = await(problem);
+        } while (!remaining.isEmpty() && before - lag.getAsLong() >= TIMEOUT_ELECTIONS);
+        return remaining;
+    }
+
+    /// The committed entries that the slowest member has not applied.
+    private long lag(List<SimNode> nodes) {
+        long committed = world.rules.stores.state().appliedIndex();
+        return members(nodes).stream().mapToLong(member -> committed - member.turns().store().appliedIndex()).max().orElse(0);
+    }
+
     private void runFor(long nanos) {
         BooleanSupplier always = () -> true;
         world.events.run(world.events.nowNanos() + nanos, always);
@@ -279,7 +298,7 @@ final class RecoveryPhase {
     /// New writes must commit through every member. A write that is lost when the leader changes is retried.
     private void requireWritesCommit(String name, List<SimNode> nodes) {
         Set<Long> acknowledged = new TreeSet<>();
-        String problem = await(() -> {
+        String problem = awaitWhileCatchingUp(() -> lag(nodes), () -> {
             List<SimProcess> members = members(nodes);
             members.removeIf(member -> acknowledged.contains(member.id()));
             // skip lagging members: more writes could trigger snapshots and truncate the log entries that they still need

@@ -9,6 +9,7 @@ import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.reply.Result;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -76,5 +77,18 @@ class RulesTest {
         assertThat(world.rules.logs.leader(term)).isZero();
         world.net.cut(world.leader().id(), late.id(), 10 * world.parameters.electionNanos());
         IdleWorlds.runUntil(world, () -> world.rules.logs.leader(term) == late.id());
+    }
+
+    @Test
+    void aLongBacklogGetsMoreTimeOnlyWhileItShrinks() {
+        World world = new World(1, SimOptions.DEFAULT);
+        RecoveryPhase phase = new RecoveryPhase(world, new Nemesis(world), List.of(), List.of());
+        long election = world.parameters.electionNanos();
+        LongSupplier shrinking = () -> 1_000 - 5 * world.events.nowNanos() / election;
+        assertThat(phase.awaitWhileCatchingUp(shrinking, () -> shrinking.getAsLong() > 0 ? "behind" : "")).isEmpty();
+
+        long startNanos = world.events.nowNanos();
+        assertThat(phase.awaitWhileCatchingUp(() -> 1_000 - world.events.nowNanos() / election / 2, () -> "behind")).isEqualTo("behind");
+        assertThat(world.events.nowNanos() - startNanos).isEqualTo(60 * election);
     }
 }
