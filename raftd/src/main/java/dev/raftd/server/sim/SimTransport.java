@@ -15,6 +15,7 @@ import dev.raftd.server.transport.MemoryPort;
 import dev.raftd.server.transport.TransportConfig;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +32,7 @@ final class SimTransport implements Transport, ClusterView {
     private final MemoryPort port;
     private final TreeMap<Long, SimLink> links = new TreeMap<>();
     private final List<SimConnection> accepted = new ArrayList<>();
+    private final Set<Long> snapshotReceivers = new HashSet<>();
     private @Nullable SimConnection feeding;
     private final ArrayDeque<Runnable> waitingConnections = new ArrayDeque<>();
     private boolean opening;
@@ -83,9 +85,18 @@ final class SimTransport implements Transport, ClusterView {
                 replica.snapshotSent(m.to(), false);
             }
         } else if (snapshot) {
-            new SnapshotTransfer(world, process, port, files, m).begin();
+            sendSnapshot(m);
         } else {
             link.send(m);
+        }
+    }
+
+    /// One at a time for each peer, as in the daemon. A second one would end the first at the receiver, whose failure would start a third.
+    private void sendSnapshot(Message m) {
+        if (snapshotReceivers.add(m.to())) {
+            new SnapshotTransfer(world, process, port, files, m).begin();
+        } else {
+            replica.snapshotSent(m.to(), false);
         }
     }
 
@@ -130,6 +141,7 @@ final class SimTransport implements Transport, ClusterView {
     }
 
     void snapshotSent(long peer, boolean ok) {
+        snapshotReceivers.remove(peer);
         if (process.isAlive()) {
             replica.snapshotSent(peer, ok);
             process.wakeLoop();

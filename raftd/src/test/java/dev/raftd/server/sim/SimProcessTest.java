@@ -3,6 +3,8 @@ package dev.raftd.server.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.raftpb.Message;
+import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.kv.KeyWrite;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +25,28 @@ class SimProcessTest {
         world.events.after(100 * RunParameters.MILLIS, () -> put(leader, Bytes.EMPTY));
         IdleWorlds.runUntil(world, () -> follower.turns().log().unstable().length() == 0);
         assertThat(world.events.nowNanos() - fullNanos).isLessThan(500 * RunParameters.MILLIS);
+    }
+
+    @Test
+    void furtherSnapshotsDoNotEndARunningTransfer() {
+        World world = IdleWorlds.starting(1, 3);
+        IdleWorlds.runElections(world, 4);
+        SimProcess leader = world.leader();
+        for (int i = 0; i < 10 && leader.log().snapshot().metadata().term() < leader.turns().status().term(); i++) {
+            put(leader, Bytes.utf8("x".repeat(100_000)));
+            IdleWorlds.runElections(world, 2);
+        }
+        Message snapshot = Message.builder(MessageType.MSG_SNAP).from(leader.id()).to(leader.id() % 3 + 1)
+                .term(leader.turns().status().term()).snapshot(leader.log().snapshot()).build();
+        assertThat(world.coverage.counts()).doesNotContainKey("snapshot received");
+
+        long hopNanos = world.parameters.network().delayNanos() + world.parameters.network().jitterNanos();
+        for (int i = 0; i < 500; i++) {
+            leader.transport().send(snapshot);
+            world.events.run(world.events.nowNanos() + hopNanos, () -> true);
+        }
+        assertThat(world.violation()).isNull();
+        assertThat(world.coverage.counts()).containsKey("snapshot received");
     }
 
     private static void put(SimProcess leader, Bytes value) {
