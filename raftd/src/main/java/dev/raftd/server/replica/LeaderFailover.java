@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// 4. The longest log goes first, then the lowest id. A member that knows a better candidate takes no turn, and drops the requests of
 ///    worse ones. Otherwise two members could grant each other's pre-votes and then split the vote.
 /// 5. With five or more voters, requests that cross can still split it. A candidate that has neither won nor lost when all witnesses have
-///    voted knows that no other has won, and takes turns again in the new term.
+///    voted takes turns again in the new term. If a voter that is no witness would have decided the vote, this costs one more election.
 ///
 /// Has no clock and does no I/O. Confined to the raft loop, except for [#admitsPreVote].
 final class LeaderFailover {
