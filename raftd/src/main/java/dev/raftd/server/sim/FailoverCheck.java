@@ -163,16 +163,24 @@ final class FailoverCheck {
         }
     }
 
-    /// The first follower must campaign in time, and win unless another one refuses it. That one may have received the leader's last entry
-    /// or heartbeat later, or alone. Then it is the turn of the next followers.
+    /// The first follower must campaign in time, and win unless refusals leave it no quorum. Others may have received the leader's last
+    /// entry or heartbeat later, or alone. Then it is the turn of the next followers.
     private void requireElectionAfterTimeout() {
         long startNanos = world.events.nowNanos();
         long timeoutTicks = world.parameters.electionTicks();
         List<VoteRefusal> earlier = followers.stream().flatMap(follower -> follower.turns().refusals().stream()).toList();
         runFor((timeoutTicks + 2) * tickNanos, this::isDecided);
-        boolean isRefused = followers.stream().anyMatch(follower -> follower.turns().refusals().stream()
-                .anyMatch(refusal -> !earlier.contains(refusal) && hasHeardMore(follower, refusal)));
+        boolean isRefused = followers.stream().anyMatch(candidate -> isDeniedAQuorum(candidate, earlier));
         requireLeaderWithin(LeaderFault.SILENCE, startNanos, (isRefused ? 2 * timeoutTicks : timeoutTicks) + 2);
+    }
+
+    private boolean isDeniedAQuorum(SimProcess candidate, List<VoteRefusal> earlier) {
+        long willing = followers.stream().filter(follower -> follower.turns().refusals().stream()
+                .noneMatch(
+                        refusal -> refusal.candidate() == candidate.id() && !earlier.contains(refusal) && hasHeardMore(follower, refusal)))
+                .count();
+        int voters = followers.size() + 1;
+        return willing <= voters / 2;
     }
 
     private boolean hasHeardMore(SimProcess follower, VoteRefusal refusal) {

@@ -8,14 +8,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FailoverCheckTest {
-    private final World world = settledWorlds().findFirst().orElseThrow();
+    private final World world = settledWorlds(3).findFirst().orElseThrow();
     private final SimProcess leader = world.leader();
     private final List<SimProcess> followers = world.running().stream().filter(member -> member != leader).toList();
     private final FailoverCheck check = new FailoverCheck(world, leader, world.running());
 
     /// With a timeout of 15 ticks, the second follower's turn comes three ticks after that of the first.
-    private static Stream<World> settledWorlds() {
-        return LongStream.iterate(1, seed -> seed + 1).mapToObj(seed -> IdleWorlds.starting(seed, 3))
+    private static Stream<World> settledWorlds(int voters) {
+        return LongStream.iterate(1, seed -> seed + 1).mapToObj(seed -> IdleWorlds.starting(seed, voters))
                 .filter(world -> world.parameters.electionTicks() == 15).filter(FailoverCheckTest::settles);
     }
 
@@ -26,7 +26,7 @@ class FailoverCheckTest {
 
     @Test
     void aSilentLeaderIsReplacedInTimeWheneverTheMembersTick() {
-        assertThat(settledWorlds().limit(25)).allSatisfy(each -> {
+        assertThat(settledWorlds(3).limit(25)).allSatisfy(each -> {
             new FailoverCheck(each, each.leader(), each.running()).requireNewLeader(FailoverCheck.LeaderFault.SILENCE);
             assertThat(each.violation()).isNull();
         });
@@ -40,6 +40,21 @@ class FailoverCheckTest {
 
         assertThat(world.violation()).isNull();
         assertThat(world.leader()).isSameAs(followers.getLast());
+    }
+
+    @Test
+    void aRefusalThatLeavesAQuorumExcusesNoDelay() {
+        World five = settledWorlds(5).findFirst().orElseThrow();
+        SimProcess silent = five.leader();
+        List<SimProcess> others = five.running().stream().filter(member -> member != silent).toList();
+        others.subList(0, 3).forEach(member -> five.net.cut(silent.id(), member.id(), five.parameters.electionNanos()));
+        five.events.run(five.events.nowNanos() + 2 * five.parameters.tickMillis() * RunParameters.MILLIS, () -> true);
+        others.get(1).node().pause(five.parameters.electionNanos() * 3 / 2);
+        new FailoverCheck(five, silent, five.running()).requireNewLeader(FailoverCheck.LeaderFault.SILENCE);
+
+        assertThat(others.getLast().turns().refusals()).anyMatch(refusal -> refusal.candidate() == others.getFirst().id());
+        assertThat(five.violation()).isNotNull();
+        assertThat(five.violation().detail()).contains("elect no leader within 17 ticks");
     }
 
     @Test
