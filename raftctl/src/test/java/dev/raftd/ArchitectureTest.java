@@ -207,7 +207,7 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule theDriverOfACopyHasNoIo = onlyDependOn(SERVER + ".follow", SERVER + ".follow", SERVER + ".kv", SERVER + ".mvcc",
-            SERVER + ".reply", "dev.raftd.api", "java.util.concurrent..", "org.slf4j")
+            SERVER + ".reply", SERVER + ".task", "dev.raftd.api", "java.util.concurrent..", "org.slf4j")
             .because("it decides when a copy stops and takes over, so the simulation must run it");
 
     @ArchTest

@@ -37,7 +37,7 @@ import dev.raftd.server.tls.TlsMetrics;
 import dev.raftd.server.transport.HttpTransport;
 import dev.raftd.server.transport.PeerDialer;
 import dev.raftd.server.transport.UrlProbe;
-import dev.raftd.server.upkeep.CopyThreads;
+import dev.raftd.server.upkeep.Tasks;
 import dev.raftd.server.watch.Watches;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.security.SecureRandom;
@@ -53,6 +53,7 @@ import org.jspecify.annotations.Nullable;
 final class MemberParts {
     final PrometheusRegistry registry = new PrometheusRegistry();
     final ExecutorService background = Executors.newVirtualThreadPerTaskExecutor();
+    final Tasks tasks = new Tasks();
     final Replica replica;
     final HttpTransport transport;
     final Gate gate;
@@ -101,7 +102,7 @@ final class MemberParts {
         replica.beforeCompactions(etcd::compacting);
 
         FollowingReplica following = new FollowingReplica(replica, CompletableFuture::join);
-        copy = new CopyDriver(configs.copy(), following, source, CopyThreads.CLOCK);
+        copy = new CopyDriver(configs.copy(), following, source, tasks, tasks::wake);
         following.forwardThrough(copy.forwarder(), Thread::startVirtualThread);
         gate.follow().attach(copy);
         replica.inspection().reportFollow(copy::status);
@@ -110,7 +111,7 @@ final class MemberParts {
         archiver = config.backup() == null
                 ? null
                 : archived.archiver(config.backup(),
-                        new Archiver.Environment(InstantSource.system(), () -> System.nanoTime() / 1_000_000,
+                        new Archiver.Environment(InstantSource.system(), tasks::now,
                                 new SecureRandom()::nextLong));
         advisor = new RecoveryAdvisor(config, dialer);
         holder.reportSite(() -> archived.describe(advisor.site("intact")));

@@ -1,12 +1,10 @@
 package dev.raftd.server;
 
 import dev.raftd.server.audit.AuditLog;
-import dev.raftd.server.etcd.EtcdServices;
 import dev.raftd.server.http.ClientServer;
 import dev.raftd.server.inspect.HistoryFiles;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.net.ReadPool;
-import dev.raftd.server.process.CollectionTrigger;
 import dev.raftd.server.process.ExitReason;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.ProcessExit;
@@ -34,12 +32,8 @@ import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.tls.MemberTls;
 import dev.raftd.server.transport.PeerDialer;
-import dev.raftd.server.upkeep.ArchiveThreads;
-import dev.raftd.server.upkeep.CopyThreads;
-import dev.raftd.server.upkeep.MemberChecks;
-import dev.raftd.server.upkeep.Schedule;
+import dev.raftd.server.upkeep.TaskTable;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -202,10 +196,10 @@ public final class Raftd {
         }
         started.add(new ReplicaThreads(replica, files.recovered().log(), exit, config.timing().election().toMillis() * 2)).start();
         files.releaseFrom(started);
-        if (parts.archiver != null) {
-            started.add(new ArchiveThreads(parts.archiver)).start();
-        }
-        MemberChecks checks = startChecks(parts, identity, clients, history);
+        TaskTable tasks = started.add(new TaskTable(config, parts.tasks,
+                new TaskTable.Subjects(replica, parts.gate, parts.etcd, parts.copy, parts.archiver, history),
+                new TaskTable.Ports(clients, parts.transport, tls, dialer), repair == null ? null : () -> repair.acknowledgedIndex(identity), exit));
+        tasks.start(parts.registry);
 
         // 6. The clients.
         atStop(clients::drain);
@@ -216,30 +210,11 @@ public final class Raftd {
             entry.warnAboutList(replica.view().store());
             clients.accept();
             LOG.info("serving client traffic");
-            checks.reportStatus();
-            checks.reportReady(System.nanoTime());
+            tasks.startServing();
         });
         return "raftd " + config.id() + " ready: cluster " + Identity.hex(identity.clusterId()) + ", clients "
                 + config.listeners().advertised().getFirst().url() + ", peers " + config.listeners().peers().getFirst().url() + ", data "
                 + config.storage().dataDir();
-    }
-
-    private MemberChecks startChecks(MemberParts parts, Identity identity, ClientServer clients, HistoryFiles history) {
-        Schedule schedule = started.add(new Schedule());
-        schedule.every(EtcdServices.TICK, EtcdServices.TICK, Schedule.Lane.TIMER, "the watch progress report", parts.etcd::tick);
-        CopyThreads copying = started.add(new CopyThreads(parts.copy));
-        schedule.every(EtcdServices.TICK, Duration.ZERO, Schedule.Lane.TIMER, "the start of the copy", copying::startIfNeeded);
-        MemberChecks checks = new MemberChecks(config, parts.replica, dialer, schedule);
-        checks.warnAboutTheMachine();
-        checks.watchPorts(clients, tls);
-        checks.compareStores();
-        if (repair != null) {
-            checks.haltForRepair(() -> repair.acknowledgedIndex(identity), exit);
-        }
-        checks.sampleSpace(parts.gate.space().tracker(), parts.registry);
-        checks.recordIncidents(parts.gate.workload(), history, parts.transport::peerUrls);
-        CollectionTrigger.forThisProcess().ifPresent(CollectionTrigger::start);
-        return checks;
     }
 
     private void atStop(AutoCloseable step) {

@@ -2,10 +2,12 @@ package dev.raftd.server.archive;
 
 import static dev.raftd.server.archive.ArchiveNames.hex;
 
-import dev.raftd.api.BackupStatus;
 import dev.raftd.api.BackupStatus.LostRevisions;
+import dev.raftd.api.BackupStatus;
 import dev.raftd.server.archive.ArchiveSource.AppliedState;
 import dev.raftd.server.kv.Ancestry.LostChanges;
+import dev.raftd.server.task.Task;
+import dev.raftd.server.task.TaskFailure;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
@@ -16,9 +18,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the archive current while this member leads, and reports the lag. It has no threads: `ArchiveThreads` calls [#writeChanges] on one
+/// Keeps the archive current while this member leads, and reports the lag. It has no threads: its [#tasks] call [#writeChanges] on one
 /// and [#keepUp] on another. [#status] is thread-safe and never blocks.
 public final class Archiver {
+    public static final String CHUNK_THREAD = "archive";
+    private static final long CHUNK_INTERVAL_MILLIS = 1_000;
+    private static final long POLL_MILLIS = 200;
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
     private static final long MARK_INTERVAL_MILLIS = 1_500;
     /// A call that takes longer counts as lag, even if no entry waits.
@@ -77,13 +82,19 @@ public final class Archiver {
         this.environment = environment;
         clock = environment.clock;
         timelines = new TimelineChoice(settings.target(), source, environment);
-        writing = new TaskFailure("the backup", environment.monotonicMillis);
-        marking = new TaskFailure("the removal of old marks from the archive", environment.monotonicMillis);
-        snapshotting = new TaskFailure("the upload of a snapshot to the archive", environment.monotonicMillis);
-        merging = new TaskFailure("the merging of old chunks in the archive", environment.monotonicMillis);
-        deleting = new TaskFailure("the removal of old files from the archive", environment.monotonicMillis);
+        writing = new TaskFailure("the backup", environment.monotonicMillis, 0);
+        marking = new TaskFailure("the removal of old marks from the archive", environment.monotonicMillis, 0);
+        snapshotting = new TaskFailure("the upload of a snapshot to the archive", environment.monotonicMillis, 0);
+        merging = new TaskFailure("the merging of old chunks in the archive", environment.monotonicMillis, 0);
+        deleting = new TaskFailure("the removal of old files from the archive", environment.monotonicMillis, 0);
         startMillis = clock.millis();
         lastSuccessMillis = environment.monotonicMillis.getAsLong();
+    }
+
+    /// A snapshot's upload has its own thread, so that it does not delay the chunks.
+    public List<Task> tasks() {
+        return List.of(new Task("the backup", CHUNK_THREAD, 0, () -> writeChanges(false) ? CHUNK_INTERVAL_MILLIS : POLL_MILLIS),
+                Task.of("the upkeep of the archive", "archive-upkeep", POLL_MILLIS, POLL_MILLIS, this::keepUp));
     }
 
     /// Archives the entries that are applied now. Returns false if this member does not lead.
@@ -262,7 +273,7 @@ public final class Archiver {
             sinceMillis = Math.min(sinceMillis, now - silentMillis);
         }
         return new BackupStatus(location, true, safe.index(), safe.revision(), lagEntries, Math.max(0, now - sinceMillis), problem(current),
-                checkedTerm != term && !isStuck, writing.isRefusal(), current == null ? null : current.claim().proof().timeline().label(),
+                checkedTerm != term && !isStuck, writing.cause() instanceof ArchiveException e && e.fault() == ArchiveException.ArchiveFault.OTHER_CLUSTER, current == null ? null : current.claim().proof().timeline().label(),
                 Objects.equals(replacesFiles, true) ? REPLACES_FILES : null, lost(timelines.uncommittedLosses()));
     }
 

@@ -1,5 +1,6 @@
 package dev.raftd.server.archive;
 
+import dev.raftd.server.task.Backoff;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.concurrent.CountDownLatch;
@@ -52,9 +53,10 @@ final class S3Client implements AutoCloseable {
 
     /// @throws S3Exception the last failure, unless the thread was interrupted or the client closed
     <T> T retry(int attempts, Attempt<T> attempt) throws IOException {
+        Backoff pauseNanos = new Backoff(timing.firstPause().toNanos(), timing.firstPause().toNanos() << DOUBLINGS_MAX);
         int failures = 0;
         while (true) {
-            backOff(failures);
+            backOff(failures == 0 ? 0 : pauseNanos.next());
             try {
                 return attempt.run();
             } catch (IOException e) {
@@ -72,8 +74,7 @@ final class S3Client implements AutoCloseable {
     }
 
     /// The pause is partly random, so that parallel calls do not return to a busy server together.
-    private void backOff(int failures) throws InterruptedIOException {
-        long longestNanos = failures == 0 ? 0 : timing.firstPause().toNanos() << Math.min(failures - 1, DOUBLINGS_MAX);
+    private void backOff(long longestNanos) throws InterruptedIOException {
         try {
             if (closed.await(ThreadLocalRandom.current().nextLong(longestNanos / 2, longestNanos + 1), TimeUnit.NANOSECONDS)) {
                 throw new InterruptedIOException("the connection to " + settings.location() + " was closed");

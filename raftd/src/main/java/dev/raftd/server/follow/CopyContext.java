@@ -6,6 +6,7 @@ import dev.raftd.server.kv.StoreRefusal;
 import dev.raftd.server.kv.SwitchAttempt.SwitchStep;
 import dev.raftd.server.kv.SwitchAttempt;
 import dev.raftd.server.reply.Failure;
+import dev.raftd.server.task.TaskFailure;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,8 @@ record CopyContext(CopySettings settings, CopyHost host, SourceMember.Dialer dia
     static final String AFTER_STOP = "the data stays readable with serializable reads; start a new copy in empty data directories, "
             + "with a new --backup-to, or run 'raftctl follow promote' if the source is lost";
     private static final Logger LOG = LoggerFactory.getLogger(CopyDriver.class);
+    /// An election on either side ends sooner, and is no news.
+    private static final long LASTING_MILLIS = 2_000;
 
     /// A command of the driver was not applied.
     static final class NotApplied extends Exception {
@@ -43,6 +46,10 @@ record CopyContext(CopySettings settings, CopyHost host, SourceMember.Dialer dia
         StoreRefusal refusal() {
             return refusal;
         }
+    }
+
+    TaskFailure failureOf(String task) {
+        return new TaskFailure(task, clock::now, LASTING_MILLIS);
     }
 
     FollowState follow() {

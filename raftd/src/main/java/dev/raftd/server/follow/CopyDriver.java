@@ -6,21 +6,19 @@ import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.SwitchAttempt;
 import dev.raftd.server.reply.Reply;
+import dev.raftd.server.task.Task;
+import dev.raftd.server.task.TaskFailure;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.function.LongSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A member's part in following a source. It does nothing on a store that is not a copy.
 public final class CopyDriver {
-    /// Work for one thread.
-    ///
-    /// @param run          blocks, and returns the pause in milliseconds before the next call
-    /// @param wakesForRead whether a new read should end that pause
-    public record CopyTask(String name, LongSupplier run, boolean wakesForRead) {}
+    private static final String READS = "confirming reads";
 
     private final CopyContext context;
     private final EventCopier copier;
@@ -31,9 +29,11 @@ public final class CopyDriver {
     private final SwitchWatchdog watchdog;
     private final SourceFence fence;
     private final InheritedLeases leases;
-    private volatile Runnable onRead = () -> {};
+    private final Consumer<String> wake;
 
-    public CopyDriver(CopySettings settings, CopyHost host, SourceMember.Dialer dialer, CopyClock clock) {
+    /// @param wake ends the pause of the task with a name, without blocking
+    public CopyDriver(CopySettings settings, CopyHost host, SourceMember.Dialer dialer, CopyClock clock, Consumer<String> wake) {
+        this.wake = wake;
         context = new CopyContext(settings, host, dialer, clock);
         copier = new EventCopier(context);
         monitor = new SourceMonitor(context, copier);
@@ -50,11 +50,15 @@ public final class CopyDriver {
         return context.host().state().follow() != null;
     }
 
-    public List<CopyTask> tasks() {
-        return List.of(new CopyTask("follow-events", copier::run, false), new CopyTask("follow-monitor", monitor::run, false),
-                new CopyTask("follow-polls", polls::run, false), new CopyTask("follow-users", polls::runUsers, false),
-                new CopyTask("follow-reads", reads::run, true), new CopyTask("follow-watchdog", this::supervise, false),
-                new CopyTask("follow-fence", fence::run, false), new CopyTask("follow-leases", leases::run, false));
+    public List<Task> tasks() {
+        return List.of(new Task("copying the keys", "follow-events", 0, copier::run),
+                new Task("monitoring the source", "follow-monitor", 0, monitor::run),
+                new Task("polling the source", "follow-polls", 0, polls::run),
+                new Task("copying the users", "follow-users", 0, polls::runUsers),
+                new Task(READS, "follow-reads", 0, reads::run),
+                new Task("supervising the switch", "follow-watchdog", 0, this::supervise),
+                new Task("checking the fence", "follow-fence", 0, fence::run),
+                new Task("expiring inherited leases", "follow-leases", 0, leases::run));
     }
 
     private long supervise() {
@@ -66,15 +70,10 @@ public final class CopyDriver {
         return forwarder;
     }
 
-    /// Sets the listener for new reads, which must not block.
-    public void onRead(Runnable listener) {
-        onRead = listener;
-    }
-
     /// Answers with a view that has every write that the source has completed. Call it after the copy's own ReadIndex.
     public void read(Reply<StoreView> reply) {
         reads.add(reply);
-        onRead.run();
+        wake.accept(READS);
     }
 
     public List<String> urls() {
@@ -144,8 +143,8 @@ public final class CopyDriver {
         };
     }
 
-    private static @Nullable String first(Stream<TaskTrouble> troubles) {
-        return troubles.map(TaskTrouble::reported).filter(Objects::nonNull).findFirst().orElse(null);
+    private static @Nullable String first(Stream<TaskFailure> troubles) {
+        return troubles.map(TaskFailure::message).filter(Objects::nonNull).findFirst().orElse(null);
     }
 
     private static @Nullable String strayWrites(SwitchAttempt.Takeover takeover) {

@@ -5,6 +5,8 @@ import dev.raftd.server.follow.CopyContext.NotApplied;
 import dev.raftd.server.follow.SourceException.SourceFault;
 import dev.raftd.server.kv.StoreRefusal;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.task.Backoff;
+import dev.raftd.server.task.TaskFailure;
 import org.jspecify.annotations.Nullable;
 
 /// Copies the source's revisions from one watch on all keys. Confined to one thread, except for [#supervise] and [#trouble].
@@ -26,8 +28,8 @@ final class EventCopier {
 
     private final CopyContext context;
     private final SourceLink link;
-    private final TaskTrouble trouble;
-    private volatile long pauseMillis = IDLE_MILLIS;
+    private final TaskFailure trouble;
+    private final Backoff pauseMillis = new Backoff(IDLE_MILLIS, PAUSE_MILLIS_MAX);
     /// The copy's revision at the last failure. A new watch alone does not end the trouble, because it may fail at the same event.
     private long failedRevision;
     private @Nullable Finding finding;
@@ -36,15 +38,15 @@ final class EventCopier {
     private volatile @Nullable Wait wait;
     private volatile long watchedMember;
     /// Doubles after each silent watch, because etcd reads a long backlog before it sends the first event.
-    private volatile long silenceMillisMax = SILENCE_MILLIS_MIN;
+    private final Backoff silenceMillisMax = new Backoff(SILENCE_MILLIS_MIN, SILENCE_MILLIS_MAX);
 
     EventCopier(CopyContext context) {
         this.context = context;
         link = new SourceLink(context);
-        trouble = new TaskTrouble("copying the keys", context.clock());
+        trouble = context.failureOf("copying the keys");
     }
 
-    TaskTrouble trouble() {
+    TaskFailure trouble() {
         return trouble;
     }
 
@@ -72,13 +74,12 @@ final class EventCopier {
             isRefused = e.refusal() != null && e.refusal() != StoreRefusal.NOT_FOLLOWING;
         }
         failedRevision = context.host().state().revision();
-        long pause = pauseMillis;
-        pauseMillis = Math.min(2 * pause, PAUSE_MILLIS_MAX);
+        long pause = pauseMillis.next();
         return isRefused ? FULL_PAUSE_MILLIS : pause;
     }
 
     private void works() {
-        pauseMillis = IDLE_MILLIS;
+        pauseMillis.reset();
         trouble.succeeded();
     }
 
@@ -92,9 +93,9 @@ final class EventCopier {
             return;
         }
         boolean isSilent = missing > current.received
-                && context.clock().now() - Math.max(current.sinceMillis, knownMillis) > silenceMillisMax;
+                && context.clock().now() - Math.max(current.sinceMillis, knownMillis) > silenceMillisMax.peek();
         if (isSilent) {
-            silenceMillisMax = Math.min(2 * silenceMillisMax, SILENCE_MILLIS_MAX);
+            silenceMillisMax.next();
         }
         if (isSilent || current.term != context.term()) {
             current.stream.cancel();
@@ -260,7 +261,7 @@ final class EventCopier {
 
         private void noteProgress() {
             if (received > first) {
-                silenceMillisMax = SILENCE_MILLIS_MIN;
+                silenceMillisMax.reset();
             }
             if (context.host().state().revision() > failedRevision) {
                 works();

@@ -4,6 +4,7 @@ import dev.raftd.server.follow.SourceException.SourceFault;
 import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.Lease;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.task.TaskFailure;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -18,7 +19,7 @@ final class InheritedLeases {
 
     private final CopyContext context;
     private final SourceLink link;
-    private final TaskTrouble trouble;
+    private final TaskFailure trouble;
     /// Since when no member of the source has run; null if one may run.
     private @Nullable Long goneMillis;
     private long dueMillis;
@@ -29,12 +30,12 @@ final class InheritedLeases {
     InheritedLeases(CopyContext context) {
         this.context = context;
         link = new SourceLink(context);
-        trouble = new TaskTrouble("expiring the source's leases", context.clock());
+        trouble = context.failureOf("expiring the source's leases");
         dueMillis = context.clock().now();
         surveyDueMillis = dueMillis;
     }
 
-    TaskTrouble trouble() {
+    TaskFailure trouble() {
         return trouble;
     }
 

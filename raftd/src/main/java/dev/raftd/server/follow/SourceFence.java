@@ -9,6 +9,7 @@ import dev.raftd.server.kv.FollowState.Phase;
 import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.SwitchAttempt.SwitchStep;
 import dev.raftd.server.kv.SwitchAttempt;
+import dev.raftd.server.task.TaskFailure;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,18 +25,18 @@ final class SourceFence {
 
     private final CopyContext context;
     private final SourceLink link;
-    private final TaskTrouble trouble;
+    private final TaskFailure trouble;
     private long dueMillis;
     private boolean hadSpaceAlarm;
 
     SourceFence(CopyContext context) {
         this.context = context;
         link = new SourceLink(context);
-        trouble = new TaskTrouble("checking the source's fence", context.clock());
+        trouble = context.failureOf("checking the source's fence");
         dueMillis = context.clock().now();
     }
 
-    TaskTrouble trouble() {
+    TaskFailure trouble() {
         return trouble;
     }
 

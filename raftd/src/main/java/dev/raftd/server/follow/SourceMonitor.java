@@ -2,6 +2,7 @@ package dev.raftd.server.follow;
 
 import dev.raftd.server.follow.CopyContext.NotApplied;
 import dev.raftd.server.kv.FollowState.Contact;
+import dev.raftd.server.task.TaskFailure;
 import org.jspecify.annotations.Nullable;
 
 /// Polls the source's revision. The leader derives the lag from it, and notices a source that has gone back. Other members only find out
@@ -16,7 +17,7 @@ final class SourceMonitor {
     private final CopyContext context;
     private final EventCopier copier;
     private final SourceLink link;
-    private final TaskTrouble trouble;
+    private final TaskFailure trouble;
     private volatile @Nullable TermLag measured;
     private long polledMillis;
     private long storedMillis;
@@ -27,11 +28,11 @@ final class SourceMonitor {
         this.context = context;
         this.copier = copier;
         link = new SourceLink(context);
-        trouble = new TaskTrouble("the connection to the source", context.clock());
+        trouble = context.failureOf("the connection to the source");
         polledMillis = context.clock().now() - FOLLOWER_POLL_MILLIS;
     }
 
-    TaskTrouble trouble() {
+    TaskFailure trouble() {
         return trouble;
     }
 
@@ -68,7 +69,7 @@ final class SourceMonitor {
         if (!context.follow().isFollowing()) {
             link.close();
             trouble.forget();
-        } else if (term != 0 || trouble.isFailing() || context.clock().now() - polledMillis >= FOLLOWER_POLL_MILLIS) {
+        } else if (term != 0 || trouble.cause() != null || context.clock().now() - polledMillis >= FOLLOWER_POLL_MILLIS) {
             try {
                 poll(term);
                 trouble.succeeded();

@@ -1,6 +1,7 @@
 package dev.raftd.server.follow;
 
 import dev.raftd.server.follow.CopyContext.NotApplied;
+import dev.raftd.server.task.TaskFailure;
 
 /// A periodic call of the source by the leader. Confined to the thread of its link, except for [#trouble].
 final class SourcePoll {
@@ -17,7 +18,7 @@ final class SourcePoll {
 
     private final CopyContext context;
     private final SourceLink link;
-    private final TaskTrouble trouble;
+    private final TaskFailure trouble;
     private final Rest rest;
     private final PollBody body;
     private long dueMillis;
@@ -27,11 +28,11 @@ final class SourcePoll {
         this.link = link;
         this.rest = rest;
         this.body = body;
-        trouble = new TaskTrouble(task, context.clock());
+        trouble = context.failureOf(task);
         dueMillis = context.clock().now();
     }
 
-    TaskTrouble trouble() {
+    TaskFailure trouble() {
         return trouble;
     }
 

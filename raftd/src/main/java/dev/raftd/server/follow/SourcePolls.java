@@ -6,6 +6,7 @@ import dev.raftd.server.kv.FollowCommand;
 import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.SwitchAttempt.SwitchStep;
 import dev.raftd.server.kv.SwitchAttempt;
+import dev.raftd.server.task.TaskFailure;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -23,7 +24,7 @@ final class SourcePolls {
     private final CopyContext context;
     private final List<SourcePoll> polls;
     private final SourcePoll users;
-    private final TaskTrouble verifying;
+    private final TaskFailure verifying;
     private final LongSupplier watchedMember;
     /// The last switch that this member has begun. None is begun twice.
     private long begunRequest;
@@ -39,10 +40,10 @@ final class SourcePolls {
                 new SourcePoll(context, link, "copying the compactions", FAST, UnwatchedState::copyCompaction),
                 new SourcePoll(context, link, "copying the leases", FAST, state -> state.copyLeases(false)));
         users = new SourcePoll(context, new SourceLink(context), "copying the users", USERS, state -> state.copyUsers(false));
-        verifying = new TaskTrouble("the verification", context.clock());
+        verifying = context.failureOf("the verification");
     }
 
-    Stream<TaskTrouble> troubles() {
+    Stream<TaskFailure> troubles() {
         return Stream.concat(polls.stream().map(SourcePoll::trouble), Stream.of(users.trouble(), verifying));
     }
 
@@ -92,7 +93,7 @@ final class SourcePolls {
         FollowState.Verification result = last;
         if (result == null || result.request() != request) {
             // stands if the comparison throws
-            last = new FollowState.Verification(request, context.clock().wall(), FollowState.Verdict.UNKNOWN, 0, TaskTrouble.CRASHED);
+            last = new FollowState.Verification(request, context.clock().wall(), FollowState.Verdict.UNKNOWN, 0, TaskFailure.CRASHED);
             result = new CopyVerifier(context, term, request, watchedMember.getAsLong()).run();
             last = result;
         }

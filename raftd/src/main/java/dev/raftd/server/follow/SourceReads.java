@@ -6,6 +6,7 @@ import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
+import dev.raftd.server.task.TaskFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -45,7 +46,7 @@ final class SourceReads {
         if (batch.isEmpty()) {
             return IDLE_MILLIS;
         }
-        String obstacle = TaskTrouble.CRASHED;
+        String obstacle = TaskFailure.CRASHED;
         try {
             obstacle = context.follow().isFollowing() ? catchUp() : null;
         } finally {

@@ -1,12 +1,10 @@
 package dev.raftd.server.process;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
-import dev.raftd.server.reply.Uncaught;
+import dev.raftd.server.task.Task;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /// Starts a concurrent garbage collection when the old generation has grown by a fixed share of the live data. Confined to one thread.
@@ -95,10 +93,8 @@ public final class CollectionTrigger implements Runnable {
         }
     }
 
-    /// Runs the check on a thread of its own.
-    public void start() {
-        ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("heap").factory());
-        thread.scheduleWithFixedDelay(new RepeatedTask("the heap check", this), 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
-        thread.schedule(Uncaught.reporting(this::collectIfSmall), START_SECONDS, TimeUnit.SECONDS);
+    public List<Task> tasks() {
+        return List.of(Task.of("the heap check", "heap", 0, PERIOD_MILLIS, this),
+                Task.of("the collection after the start", "heap", START_SECONDS * 1_000, Task.NEVER, this::collectIfSmall));
     }
 }

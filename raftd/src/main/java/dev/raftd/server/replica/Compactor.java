@@ -13,6 +13,7 @@ import dev.raftd.server.storage.Pacer;
 import dev.raftd.server.storage.SegmentedLog;
 import dev.raftd.server.storage.SnapshotStore;
 import dev.raftd.server.storage.StorageException;
+import dev.raftd.server.task.Backoff;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CancellationException;
@@ -104,7 +105,7 @@ final class Compactor {
     private boolean isRoomNeeded;
     /// If a snapshot failed for lack of space: the number of snapshots that the retry keeps. Otherwise 0.
     private int keepOnRetry;
-    private long retryMillis = RETRY_MILLIS;
+    private final Backoff retryMillis = new Backoff(RETRY_MILLIS, RETRY_MILLIS_MAX);
     private long millisUntilRetry;
 
     /// @param onLoop runs a task on the raft loop later
@@ -408,8 +409,7 @@ final class Compactor {
 
     private void scheduleRetry(int kept) {
         keepOnRetry = kept;
-        millisUntilRetry = retryMillis;
-        retryMillis = Math.min(2 * retryMillis, RETRY_MILLIS_MAX);
+        millisUntilRetry = retryMillis.next();
     }
 
     private void snapshotCompleted(long index) {
@@ -418,6 +418,6 @@ final class Compactor {
             lastSizeBytes = files.sizeBytes(index);
         }
         keepOnRetry = 0;
-        retryMillis = RETRY_MILLIS;
+        retryMillis.reset();
     }
 }

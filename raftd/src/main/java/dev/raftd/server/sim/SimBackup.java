@@ -14,7 +14,6 @@ import java.util.TreeMap;
 
 /// The archive of a [BackupSimulation], and the threads with which each member writes it.
 final class SimBackup {
-    private static final long POLL_NANOS = 200 * RunParameters.MILLIS;
     private static final long ANSWER_NANOS = 20 * RunParameters.MILLIS;
 
     /// The backup of a running member.
@@ -47,17 +46,7 @@ final class SimBackup {
         });
         Archiver archiver = source.archiver(new ArchiveSettings(target, retention),
                 new Archiver.Environment(world::wallClock, () -> world.events.nowNanos() / RunParameters.MILLIS, world.random::nextLong));
-        fibers.start(member.machine, () -> {
-            while (true) {
-                fibers.sleep(archiver.writeChanges(false) ? RepairWorld.SECOND : POLL_NANOS);
-            }
-        });
-        fibers.start(member.machine, () -> {
-            while (true) {
-                archiver.keepUp();
-                fibers.sleep(source.leadingTerm() == 0 ? RepairWorld.SECOND : POLL_NANOS);
-            }
-        });
+        fibers.repeat(member.machine, archiver.tasks(), () -> true);
         return new MemberBackup(source, archiver);
     }
 

@@ -87,18 +87,12 @@ final class SimCopy implements CopyClock {
                 fibers.sleep(ANSWER_NANOS);
             }
         });
-        CopyDriver driver = new CopyDriver(settings, host, source, this);
+        CopyDriver driver = new CopyDriver(settings, host, source, this, _ -> {});
         host.forwardThrough(driver.forwarder(), call -> fibers.start(member.machine, () -> {
             call.run();
             member.machine.after(0, member::work);
         }));
-        for (CopyDriver.CopyTask task : driver.tasks()) {
-            fibers.start(member.machine, () -> {
-                while (true) {
-                    sleep(driver.hasSource() ? task.run().getAsLong() : RepairWorld.TICK_MILLIS);
-                }
-            });
-        }
+        fibers.repeat(member.machine, driver.tasks(), driver::hasSource);
         return driver;
     }
 

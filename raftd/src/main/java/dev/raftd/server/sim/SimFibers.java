@@ -1,8 +1,10 @@
 package dev.raftd.server.sim;
 
+import dev.raftd.server.task.Task;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs blocking code in virtual time. Each fiber has a thread, but runs only while the event that resumed it waits. So one thread runs at
@@ -37,6 +39,15 @@ final class SimFibers implements AutoCloseable {
             }
         });
         machine.after(0, () -> resume(fiber));
+    }
+
+    /// Runs each task on its own fiber, while the condition holds.
+    void repeat(RepairMachine machine, List<Task> tasks, BooleanSupplier mayRun) {
+        tasks.forEach(task -> start(machine, () -> {
+            while (true) {
+                sleep((mayRun.getAsBoolean() ? task.run().getAsLong() : RepairWorld.TICK_MILLIS) * RunParameters.MILLIS);
+            }
+        }));
     }
 
     /// Lets time pass for the calling fiber. Returns at once outside a fiber.

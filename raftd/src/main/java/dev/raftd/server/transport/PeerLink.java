@@ -5,6 +5,7 @@ import dev.raftd.raftpb.Message;
 import dev.raftd.server.inspect.RecentValues;
 import dev.raftd.server.replica.WakeUpBatch;
 import dev.raftd.server.reply.Uncaught;
+import dev.raftd.server.task.Backoff;
 import dev.raftd.server.tls.HandshakeException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -198,7 +199,7 @@ final class PeerLink {
     }
 
     private void run() {
-        long pauseMillis = context.limits().link().backoffMillisMin();
+        Backoff pauseMillis = new Backoff(context.limits().link().backoffMillisMin(), context.limits().link().backoffMillisMax());
         try {
             while (!isClosed()) {
                 queue.accept();
@@ -215,10 +216,10 @@ final class PeerLink {
                 }
                 context.metrics().droppedOut(context.peer(), queue.refuse());
                 report(reason.detail);
-                pause(pauseMillis);
-                pauseMillis = wasConnected
-                        ? context.limits().link().backoffMillisMin()
-                        : Math.min(2 * pauseMillis, context.limits().link().backoffMillisMax());
+                pause(pauseMillis.next());
+                if (wasConnected) {
+                    pauseMillis.reset();
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

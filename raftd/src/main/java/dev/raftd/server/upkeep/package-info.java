@@ -1,9 +1,9 @@
 /// The periodic work of a running member: its checks, its samples and its backup.
 ///
-/// 1. A task that fails is logged and runs again.
+/// 1. [TaskTable] starts every task. One that fails is logged and runs again after a back-off; a broken invariant halts the member.
 /// 2. No task serves a client, so this package uses the replica without the gate.
 ///
-/// Threads: one for each `Schedule.Lane`, `archive` and `archive-upkeep`.
+/// Threads: those that the rows name.
 @NullMarked
 package dev.raftd.server.upkeep;
 

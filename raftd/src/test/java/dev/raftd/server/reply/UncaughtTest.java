@@ -1,15 +1,16 @@
 package dev.raftd.server.reply;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.InvariantError;
 import dev.raftd.server.net.EventLoops;
-import dev.raftd.server.process.RepeatedTask;
 import dev.raftd.server.replica.FatalHandler;
+import dev.raftd.server.task.Task;
+import dev.raftd.server.upkeep.Tasks;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -39,8 +40,10 @@ final class UncaughtTest {
 
     @Test
     void aRepeatedTaskHaltsInsteadOfRunningAgain() {
-        assertThatThrownBy(new RepeatedTask("test", this::fail)::run).isSameAs(broken);
-        assertThat(halted).isCompletedWithValue(broken);
+        try (Tasks tasks = new Tasks()) {
+            tasks.start(List.of(Task.of("test", "test", 0, 1, this::fail)));
+            assertThat(halted).succeedsWithin(Duration.ofMinutes(2)).isSameAs(broken);
+        }
     }
 
     @Test

@@ -1,0 +1,234 @@
+package dev.raftd.server.upkeep;
+
+import static dev.raftd.server.task.Task.NEVER;
+import static java.util.stream.Collectors.joining;
+
+import dev.raftd.MemberIds;
+import dev.raftd.api.IncidentsResponse.Incident;
+import dev.raftd.quorum.MajorityConfig;
+import dev.raftd.server.archive.Archiver;
+import dev.raftd.server.etcd.EtcdServices;
+import dev.raftd.server.follow.CopyDriver;
+import dev.raftd.server.gate.Gate;
+import dev.raftd.server.gate.WorkloadGate;
+import dev.raftd.server.http.ClientServer;
+import dev.raftd.server.inspect.Alarms;
+import dev.raftd.server.inspect.HistoryFiles;
+import dev.raftd.server.inspect.Inspector;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.membership.MemberView;
+import dev.raftd.server.net.EventLoops;
+import dev.raftd.server.process.CollectionTrigger;
+import dev.raftd.server.process.HeapWarning;
+import dev.raftd.server.process.LostDataException;
+import dev.raftd.server.process.ServiceManager;
+import dev.raftd.server.process.StateDiffersException;
+import dev.raftd.server.replica.FatalHandler;
+import dev.raftd.server.replica.Replica;
+import dev.raftd.server.settings.Address;
+import dev.raftd.server.settings.MemberConfig;
+import dev.raftd.server.statecheck.StateCheck;
+import dev.raftd.server.task.Task;
+import dev.raftd.server.tls.MemberTls;
+import dev.raftd.server.tls.TlsSettings;
+import dev.raftd.server.transport.HashClient;
+import dev.raftd.server.transport.HttpTransport;
+import dev.raftd.server.transport.PeerDialer;
+import dev.raftd.server.transport.ProcessNotice;
+import dev.raftd.why.CauseCode;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The periodic tasks of a running member.
+///
+/// @param acknowledgedIndex asks the listed members, because any sender can claim a loss; null without self-repair
+public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports ports, @Nullable LongSupplier acknowledgedIndex,
+        FatalHandler fatal) implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TaskTable.class);
+    private static final long SECOND = 1_000;
+    private static final long TICK = EtcdServices.TICK.toMillis();
+    private static final long READY_CHECK_MILLIS = 20;
+    private static final Duration NOTICE_TIMEOUT = Duration.ofMillis(300);
+    /// A target that does not answer must not keep the member from stopping.
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
+    /// The thread for tasks that never block.
+    private static final String TIMER = "timer";
+    /// The thread for tasks that wait for other members.
+    private static final String CHECKS = "hash-check";
+    private static final String SAVING = "saving the history";
+
+    public record Subjects(Replica replica, Gate gate, EtcdServices etcd, CopyDriver copy, @Nullable Archiver archiver, HistoryFiles history) {}
+
+    public record Ports(ClientServer clients, HttpTransport peers, MemberTls tls, PeerDialer dialer) {}
+
+    public void start(PrometheusRegistry registry) {
+        warnAboutTheMachine();
+        HeapWarning.start(this::indexBytes, text -> notifyPeers(CauseCode.MEMORY_SHORT.toString(), text));
+        SpaceSampler space = new SpaceSampler(member.replica, member.gate.space().tracker(), config.storage().size().raisesAlarm());
+        space.exportTo(registry);
+        tasks.start(rows(space));
+    }
+
+    /// Each row has the name, the thread, the first pause, and the period unless the task returns it.
+    private List<Task> rows(SpaceSampler space) {
+        Alarms alarms = member.replica.instruments().alarms();
+        List<Task> rows = new ArrayList<>(List.of(
+                Task.of("the watch progress report", TIMER, TICK, TICK, member.etcd::tick),
+                new Task("the start of the copy", TIMER, 0, this::startCopy),
+                Task.of("the connection check", TIMER, SECOND, SECOND, () -> ports.clients.reportConnectionLimit(alarms, System.nanoTime())),
+                Task.of("the check of the peer port", TIMER, SECOND, SECOND, this::checkPeerPort),
+                Task.of("keeping the verdict on the store", CHECKS, SECOND, SECOND, member.replica::keepVerdict),
+                Task.of("the check of the store's size", CHECKS, 0, SECOND, space),
+                Task.of(SAVING, "history", NEVER, NEVER, member.history::saveDue),
+                Task.of("the incident check", CHECKS, SECOND, SECOND, this::recordIncidents)));
+        long hashMillis = config.timing().hashCheck().toMillis();
+        if (!config.timing().hashCheck().isZero()) {
+            // soon after the start, because a member with a corrupt store serves wrong data until then
+            rows.add(Task.of("the store hash check", CHECKS, Math.min(SECOND, hashMillis), hashMillis, stateCheck()::run));
+        }
+        if (acknowledgedIndex != null) {
+            StateCheck check = stateCheck();
+            rows.add(Task.of("the check for a replacement", CHECKS, SECOND, SECOND, () -> haltIfReplaceable(check)));
+            rows.add(Task.of("the check of the log", CHECKS, SECOND, SECOND, () -> haltIfEntriesAreLost(acknowledgedIndex)));
+        }
+        if (!config.security().tls().equals(TlsSettings.BothPorts.NONE)) {
+            rows.add(Task.of("the check of the certificates", "certificates", 0, SECOND, () -> ports.tls.check(alarms, config.id())));
+        }
+        if (member.archiver != null) {
+            rows.addAll(member.archiver.tasks());
+        }
+        CollectionTrigger.forThisProcess().ifPresent(trigger -> rows.addAll(trigger.tasks()));
+        return rows;
+    }
+
+    /// Adds the tasks of a member that serves clients.
+    public void startServing() {
+        long startNanos = System.nanoTime();
+        tasks.start(List.of(Task.of("the report to systemd", TIMER, 0, SECOND, () -> ServiceManager.status(status())),
+                new Task("the readiness check", TIMER, 0, () -> reportReady(startNanos))));
+    }
+
+    /// Archives the last entries, if the target accepts them in time. Call it while the member still leads.
+    @Override
+    public void close() {
+        Archiver archiver = member.archiver;
+        if (archiver != null) {
+            tasks.finish(Archiver.CHUNK_THREAD, () -> archiver.writeChanges(true), FLUSH_TIMEOUT);
+            archiver.close();
+        }
+        tasks.close();
+    }
+
+    /// A member of an ordinary cluster does without the threads of a copy.
+    private long startCopy() {
+        if (!member.copy.hasSource()) {
+            return TICK;
+        }
+        tasks.start(member.copy.tasks());
+        return NEVER;
+    }
+
+    private StateCheck stateCheck() {
+        return new StateCheck(member.replica.comparison(), new HashClient(ports.dialer));
+    }
+
+    /// After either of these halts, the next start repairs the member.
+    private void haltIfReplaceable(StateCheck check) {
+        if (check.mayBeReplaced(member.replica.leader()) && member.replica.isVerdictStored() && !member.replica.view().removed()) {
+            fatal.halt(new StateDiffersException(config.id()));
+        }
+    }
+
+    private void haltIfEntriesAreLost(LongSupplier survey) {
+        long acknowledged = member.replica.mayHaveLostEntries() ? survey.getAsLong() : 0;
+        if (acknowledged > 0) {
+            var _ = member.replica.onLoop(raft -> {
+                if (raft.logState().lastIndex() < acknowledged) {
+                    fatal.halt(LostDataException.entriesMissing(acknowledged, raft.logState().lastIndex()));
+                }
+            });
+        }
+    }
+
+    private void checkPeerPort() {
+        if (member.replica.view().store().auth().isEnabled()) {
+            ports.tls.usersEnabled(config.listeners().peers().stream().allMatch(Address::isSecure));
+        }
+    }
+
+    private void recordIncidents() {
+        Inspector inspector = member.replica.inspection();
+        inspector.sample();
+        Incident shortage = inspector.shortage();
+        if (shortage != null) {
+            notifyPeers(shortage.code(), shortage.detail());
+        }
+        inspector.sampleClients(member.gate.workload().sample(), WorkloadGate::withoutKeys);
+        tasks.wake(SAVING);
+    }
+
+    /// A member that is short of memory or CPU may be too slow to answer `raftctl why` itself.
+    private void notifyPeers(String code, String text) {
+        new ProcessNotice(null, code, text).send(ports.dialer, config.id(), ports.peers.peerUrls(), NOTICE_TIMEOUT);
+    }
+
+    private void warnAboutTheMachine() {
+        long indexBytes = indexBytes();
+        if (indexBytes > config.storage().size().indexBytesMax()) {
+            LOG.warn(
+                    "the index of the store has {} bytes, but the limit in this member's heap is {}, so puts are rejected; delete keys and "
+                            + "compact, or set a larger heap with RAFTD_JAVA_OPTS=-Xmx..., and a larger --index-limit if it is set",
+                    indexBytes, config.storage().size().indexBytesMax());
+        }
+        config.machineWarnings().forEach(warning -> LOG.warn("{}", warning));
+        String notNative = EventLoops.whyNotNative();
+        if (notNative != null) {
+            LOG.warn("using Java's slower network transport, because Netty's epoll library cannot be loaded: {}", notNative);
+        }
+    }
+
+    private long indexBytes() {
+        try (StoreView store = member.replica.store()) {
+            return store.usage().indexBytes();
+        }
+    }
+
+    private String status() {
+        MemberView view = member.replica.view();
+        String alarms = member.replica.instruments().alarms().list().stream().map(alarm -> "; alarm " + alarm.code()).collect(joining());
+        int voters = view.conf().voters().size();
+        if (view.leader() == 0) {
+            String need = voters == 0 ? "" : ", which needs a quorum of " + MajorityConfig.quorum(voters) + " of " + voters + " voters";
+            return "waiting for a leader" + need + "; see 'raftctl why'" + alarms;
+        }
+        if (view.leads()) {
+            return "serving as the leader" + alarms;
+        }
+        return (view.isVoter(config.id()) ? "serving as a follower of " : "learning from ") + MemberIds.member(view.leader()) + alarms;
+    }
+
+    /// Logs once that this member can serve all requests. Programs that start members wait for this line.
+    ///
+    /// @param startNanos when the member began to serve clients
+    private long reportReady(long startNanos) {
+        long timeoutNanos = config.process().readyTimeout().toNanos();
+        boolean timedOut = timeoutNanos > 0 && System.nanoTime() - startNanos > timeoutNanos;
+        if (!member.replica.isReady() && !timedOut) {
+            return READY_CHECK_MILLIS;
+        }
+        if (!member.replica.isReady()) {
+            // the text up to the semicolon is etcd's; test suites look for it
+            LOG.warn("startEtcd: timed out waiting for the ready notification; until there is a leader, only serializable reads succeed");
+        }
+        LOG.info("ready to serve client requests");
+        ServiceManager.status(status());
+        ServiceManager.notify("READY=1");
+        return NEVER;
+    }
+}
