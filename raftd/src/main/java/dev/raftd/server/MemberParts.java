@@ -6,6 +6,7 @@ import dev.raftd.server.admin.RecoveryEndpoint;
 import dev.raftd.server.archive.ArchiveMetrics;
 import dev.raftd.server.archive.ArchiveSettings;
 import dev.raftd.server.archive.Archiver;
+import dev.raftd.server.archive.CommitHistory;
 import dev.raftd.server.audit.AuditLog;
 import dev.raftd.server.etcd.EtcdServices;
 import dev.raftd.server.follow.CopyDriver;
@@ -13,17 +14,19 @@ import dev.raftd.server.gate.Gate;
 import dev.raftd.server.http.ClientServer;
 import dev.raftd.server.http.Route;
 import dev.raftd.server.inspect.FollowMetrics;
+import dev.raftd.server.inspect.Inspector;
 import dev.raftd.server.memory.Budgets;
 import dev.raftd.server.memory.MemoryPlan;
 import dev.raftd.server.net.HttpConfig;
-import dev.raftd.server.process.ProcessExit;
 import dev.raftd.server.process.ProcessMetrics;
 import dev.raftd.server.recording.RecordingWriter;
 import dev.raftd.server.replica.ArchivedReplica;
 import dev.raftd.server.replica.Bootstrap;
+import dev.raftd.server.replica.FatalHandler;
 import dev.raftd.server.replica.FollowingReplica;
 import dev.raftd.server.replica.Replica.FlightRecording;
 import dev.raftd.server.replica.Replica;
+import dev.raftd.server.replica.ReplicaListeners;
 import dev.raftd.server.replica.SnapshotFiles;
 import dev.raftd.server.restore.MemberArchive;
 import dev.raftd.server.restore.RevisionTimes;
@@ -44,9 +47,11 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the replica and the components around it, and connects them. Opens no port, and does not run the replica.
@@ -55,75 +60,90 @@ final class MemberParts {
     final ExecutorService background = Executors.newVirtualThreadPerTaskExecutor();
     final Tasks tasks = new Tasks();
     final Replica replica;
-    final HttpTransport transport;
     final Gate gate;
     final EtcdServices etcd;
     final @Nullable Archiver archiver;
     final CopyDriver copy;
     private final ComponentConfigs configs;
-    private final TransportHolder holder;
+    private final Outputs outputs;
     private final ArchivedReplica archived;
     private final RecoveryAdvisor advisor;
     private final HttpConfig http;
+    private final RevisionTimes times = new RevisionTimes();
+    /// The replica's constructor creates it, because each needs the other.
+    private @Nullable HttpTransport transport;
 
     /// What the components write to, apart from the data directory.
     ///
     /// @param onRemoved called on the raft loop when a removed member may stop
-    record Outputs(AuditLog audit, @Nullable RecordingWriter recordings, ProcessExit exit, Runnable onRemoved) {}
+    /// @param onLevel   called in the background with a new format level
+    record Outputs(AuditLog audit, @Nullable RecordingWriter recordings, FatalHandler exit, Runnable onRemoved, IntConsumer onLevel) {}
 
-    MemberParts(ComponentConfigs configs, MemberFiles files, Bootstrap bootstrap, PeerDialer dialer, SourceDialer source, Outputs outputs) {
+    MemberParts(ComponentConfigs configs, MemberFiles files, Bootstrap bootstrap, MemberTls tls, PeerDialer dialer, SourceDialer source, Outputs outputs) {
         this.configs = configs;
+        this.outputs = outputs;
         MemberConfig config = configs.config();
         MemoryPlan plan = configs.plan();
-        holder = new TransportHolder(config, outputs.exit, (receiver, view) -> new HttpTransport(configs.transport(), dialer, receiver,
-                new SnapshotFiles(files.recovered().snapshots()), view, files.knownPeers(), registry));
+        Budgets budgets = new Budgets(plan);
+        Watches watches = watches(plan, budgets);
+        CommitHistory commits = new CommitHistory(files.recovered().log()::firstIndex);
         FlightRecording recording = new FlightRecording(config.recording().events(), plan.bytes(MemoryPlan.Share.RECORDING),
                 outputs.recordings);
-        replica = new Replica(configs.replica(), files.recovered(), bootstrap, new Replica.ReplicaEnvironment(holder::make, background,
-                outputs.exit, System::nanoTime, new UrlProbe(dialer), outputs.onRemoved, recording), files.preload());
+        Replica.ReplicaEnvironment environment = new Replica.ReplicaEnvironment(receiver -> createTransport(receiver, files, dialer), background,
+                outputs.exit, System::nanoTime, new UrlProbe(dialer), outputs.onRemoved, recording, budgets);
+        replica = new Replica(configs.replica(), files.recovered(), bootstrap, environment, listeners(watches, commits, tls), files.preload());
         files.preload().close();
-        holder.connect(replica);
-        transport = holder.transport();
-        outputs.exit.onTransportCreated(transport::peerUrls, transport::disconnect);
 
-        Budgets budgets = new Budgets(plan);
-        Watches watches = new Watches(replica::store,
-                Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("watches").factory()),
-                replica.instruments().journeys()::reported, plan.bytes(MemoryPlan.Share.WATCH_HISTORY),
-                budgets.spareStore()::watchedRevisionBytes);
-        replica.listen(watches);
-        replica.addLimitsTo(budgets);
+        copy = new CopyDriver(configs.copy(), new FollowingReplica(replica, CompletableFuture::join), source, tasks, tasks::wake);
         http = configs.http();
         gate = new Gate(http, config.limits().requests(), new Gate.Security(config.security().auth(), outputs.audit), replica.requests(),
-                watches, dialer, budgets);
+                watches, dialer, budgets, copy);
         etcd = new EtcdServices(new EtcdServices.LocalMember(configs.clusterId(), config.id(), config.timing().election().toMillis(),
                 replica::term, replica::revision, this::connectedMillis), config.limits().services(), gate, background);
-        replica.onStateDiffers(gate.watches()::checkPermits);
-        replica.beforeCompactions(etcd::compacting);
-
-        FollowingReplica following = new FollowingReplica(replica, CompletableFuture::join);
-        copy = new CopyDriver(configs.copy(), following, source, tasks, tasks::wake);
-        following.forwardThrough(copy.forwarder(), Thread::startVirtualThread);
-        gate.follow().attach(copy);
-        replica.inspection().reportFollow(copy::status);
-
         archived = new ArchivedReplica(configs.clusterId(), replica, files.recovered(), files.knownPeers(), CompletableFuture::join);
         archiver = config.backup() == null
                 ? null
-                : archived.archiver(config.backup(),
-                        new Archiver.Environment(InstantSource.system(), tasks::now,
-                                new SecureRandom()::nextLong));
+                : new Archiver(config.backup(), archived, commits, new Archiver.Environment(InstantSource.system(), tasks::now, new SecureRandom()::nextLong));
         advisor = new RecoveryAdvisor(config, dialer);
-        holder.reportSite(() -> archived.describe(advisor.site("intact")));
-        outputs.audit.exportTo(registry);
+    }
+
+    // The next methods use lambdas, because a method reference would read a field before the constructor has set it.
+
+    private Watches watches(MemoryPlan plan, Budgets budgets) {
+        return new Watches(() -> replica.store(), Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("watches").factory()),
+                (after, upTo) -> replica.instruments().journeys().reported(after, upTo), plan.bytes(MemoryPlan.Share.WATCH_HISTORY),
+                budgets.spareStore()::watchedRevisionBytes);
+    }
+
+    private ReplicaListeners listeners(Watches watches, CommitHistory commits, MemberTls tls) {
+        return new ReplicaListeners(watches,
+                configs.config().backup() == null ? List.of(times) : List.of(ArchivedReplica.recording(commits), times),
+                () -> gate,
+                (before, revision) -> etcd.compacting(before, revision),
+                level -> background.execute(() -> outputs.onLevel.accept(level)),
+                () -> gate.watches().checkPermits(),
+                new ReplicaListeners.Forwarding(() -> copy.forwarder(), Thread::startVirtualThread),
+                new Inspector.Reports(() -> archiver == null ? null : archiver.status(), () -> copy.status(), tls::evidence));
+    }
+
+    private PeerView peerView(Replica member) {
+        return new PeerView(configs.config(), member, outputs.exit, () -> archived.describe(advisor.site("intact")));
+    }
+
+    private HttpTransport createTransport(Replica receiver, MemberFiles files, PeerDialer dialer) {
+        transport = new HttpTransport(configs.transport(), dialer, receiver, new SnapshotFiles(files.recovered().snapshots()),
+                peerView(receiver), files.knownPeers(), registry);
+        return transport;
+    }
+
+    HttpTransport transport() {
+        return Objects.requireNonNull(transport);
     }
 
     /// Creates the client port with all routes and metrics, but does not bind it.
     ///
     /// @param disk has room for the files of an archive that a client reads
     ClientServer clientPort(Disk disk, MemberTls tls) {
-        RevisionTimes times = new RevisionTimes();
-        replica.listen(times);
         ArchiveSettings backup = configs.config().backup();
         MemberArchive archive = backup == null
                 ? null
@@ -132,25 +152,24 @@ final class MemberParts {
                         MemberArchive.LAG_MAX);
         List<Route> routes = new ArrayList<>(etcd.routes());
         routes.addAll(ArchiveEndpoint.routes(gate, archive, times));
-        routes.add(RecoveryEndpoint.route(() -> advisor.advice(holder, archiver == null ? List.of() : archiver.status().lost())));
+        routes.add(RecoveryEndpoint.route(() -> advisor.advice(peerView(replica), archiver == null ? List.of() : archiver.status().lost())));
         ClientServer clients = ClientPort.create(http, gate, etcd.methods(), etcd.jsonPaths(), routes, registry);
-        transport.serve(clients);
+        transport().serve(clients);
 
         gate.budgets().exportTo(registry);
         ProcessMetrics.register(registry);
         TlsMetrics.register(tls, registry);
-        replica.inspection().reportTls(tls::evidence);
+        outputs.audit.exportTo(registry);
         replica.inspection().exportTo(registry);
         FollowMetrics.register(copy::status, registry);
         if (archiver != null) {
             ArchiveMetrics.register(archiver::status, registry);
-            replica.inspection().reportBackup(archiver::status);
         }
         return clients;
     }
 
     private long connectedMillis(long peer) {
-        return transport.links().stream().filter(link -> link.peer() == peer && link.connected()).mapToLong(Evidence.Link::sinceMillis)
+        return transport().links().stream().filter(link -> link.peer() == peer && link.connected()).mapToLong(Evidence.Link::sinceMillis)
                 .findFirst().orElse(-1);
     }
 }

@@ -166,22 +166,22 @@ public final class Raftd {
         MemberFiles files = MemberFiles.open(config, dir, configs.log(), exit, repair, started);
 
         // 3. The components.
-        MemberParts parts = new MemberParts(configs, files, entry.bootstrap(identity, files.recovered()), dialer, copy.dialer(),
-                new MemberParts.Outputs(audit, recordings, exit, () -> Thread.ofPlatform().name("removed").start(this::stopAfterRemoval)));
+        MemberParts parts = new MemberParts(configs, files, entry.bootstrap(identity, files.recovered()), tls, dialer, copy.dialer(),
+                new MemberParts.Outputs(audit, recordings, exit, () -> Thread.ofPlatform().name("removed").start(this::stopAfterRemoval), level -> markFormatLevel(dir, level)));
         Replica replica = parts.replica;
-        replica.onLevel(level -> parts.background.execute(() -> markFormatLevel(dir, level)));
+        exit.onTransportCreated(parts.transport()::peerUrls, parts.transport()::disconnect);
         HistoryFiles history = new HistoryFiles(dir, replica.inspection().savedRecords());
         history.restore();
         atStop(history::save);
 
         // 4. The ports. Clients wait until the last step.
-        started.add(parts.transport);
+        started.add(parts.transport());
         copy.requireCopy(replica.view().store(), files.recovered().log().lastIndex());
         entry.requireListedCluster(identity, replica.view().store(), files.recovered().log());
         ClientServer clients = started.add(parts.clientPort(disk, tls));
         atStop(clients::awaitQuiet);
         addresses.selfSign(disk);
-        addresses.listen(parts.transport, clients);
+        addresses.listen(parts.transport(), clients);
         tls.warnAboutOptions();
         replica.inspection().started(repair == null ? previousExit : repair.describeStart(previousExit));
         // this process may end before the next regular save, and the previous exit reason is stored nowhere else
@@ -198,12 +198,12 @@ public final class Raftd {
         files.releaseFrom(started);
         TaskTable tasks = started.add(new TaskTable(config, parts.tasks,
                 new TaskTable.Subjects(replica, parts.gate, parts.etcd, parts.copy, parts.archiver, history),
-                new TaskTable.Ports(clients, parts.transport, tls, dialer), repair == null ? null : () -> repair.acknowledgedIndex(identity), exit));
+                new TaskTable.Ports(clients, parts.transport(), tls, dialer), repair == null ? null : () -> repair.acknowledgedIndex(identity), exit));
         tasks.start(parts.registry);
 
         // 6. The clients.
         atStop(clients::drain);
-        StopSignal.onSignal(() -> stopAfterSignal(parts.transport.peerUrls()));
+        StopSignal.onSignal(() -> stopAfterSignal(parts.transport().peerUrls()));
         exit.runAfter(replica.recovered(), parts.background, () -> {
             entry.requireNoSecondCluster(identity, replica.view().store());
             copy.checkIfPromoted(replica.view().store());

@@ -28,7 +28,7 @@ final class StartScene implements AutoCloseable {
     private static final String SMALL = " --segment-size=64KiB --reserve-size=0 --unsafe-no-fsync";
     private static final Pattern READY = Pattern.compile("raftd (\\d+) ready: cluster (\\w+)");
     private static final Pattern WAIT = Pattern.compile("self-repair: (\\w+: )?the data directory of \\S+ (is [^\"\\n]*)");
-    private static final Pattern WARNING = Pattern.compile("(the settings list|--follow has no|\\S+ contains data of etcd|created a new cl)[^\"\\n]*");
+    private static final Pattern WARNING = Pattern.compile("(the settings list|--follow has no|data/member contains data of etcd|created a new cl)[^\"\\n]*");
     /// A wait counts as the result once it has lasted for this many rounds.
     private static final int ROUNDS = 3;
 

@@ -84,7 +84,7 @@ public final class EtcdServices {
         }
     }
 
-    /// Must be called before each compaction; see [dev.raftd.server.replica.Replica#beforeCompactions].
+    /// Must be called before each compaction; see [dev.raftd.server.replica.ReplicaListeners].
     public void compacting(StoreView before, long revision) {
         compactionHash.compacting(before, revision);
     }

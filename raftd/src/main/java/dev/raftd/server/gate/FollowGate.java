@@ -31,11 +31,6 @@ public final class FollowGate {
         this.guard = guard;
     }
 
-    /// Must be called before clients are served.
-    public void attach(CopyDriver driver) {
-        guard.attach(driver);
-    }
-
     /// The result appears in the status.
     public void verify(Caller caller, Reply<FollowStatus.VerifyRequested> reply) {
         FollowCommand command = new FollowCommand.RequestVerification();

@@ -6,6 +6,7 @@ import dev.raftd.server.audit.AuditLog;
 import dev.raftd.server.auth.AuthConfig;
 import dev.raftd.server.fair.ReadShare;
 import dev.raftd.server.fair.WriteTurns;
+import dev.raftd.server.follow.CopyDriver;
 import dev.raftd.server.kv.AuthCommand;
 import dev.raftd.server.kv.AuthState;
 import dev.raftd.server.membership.ServingRole;
@@ -25,7 +26,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The calls that clients can make, by topic, and the few facts about the member that need no caller. Thread-safe.
-public final class Gate implements AutoCloseable {
+public final class Gate implements AuthListener, AutoCloseable {
     private static final int EXPIRY_TICKS = 10;
     private static final boolean IS_FAIR = !"false".equals(System.getProperty("raftd.fair"));
 
@@ -63,7 +64,7 @@ public final class Gate implements AutoCloseable {
 
     /// Must be created before the raft loop runs, so that it sees every login.
     public Gate(HttpConfig config, RequestLimits limits, Security security, Requests requests, Watches running, PeerDialer dialer,
-            Budgets budgets) {
+            Budgets budgets, @Nullable CopyDriver copy) {
         this.requests = requests;
         this.limits = limits;
         this.budgets = budgets;
@@ -72,7 +73,7 @@ public final class Gate implements AutoCloseable {
         RecentAuthors authors = new RecentAuthors(config.id());
         turns = IS_FAIR ? new WriteTurns(System::nanoTime) : null;
         ReadShare share = IS_FAIR ? new ReadShare(Runtime.getRuntime().availableProcessors(), System::nanoTime) : null;
-        Guard guard = new Guard(requests, auditor, new Meter(accounts, authors, share), turns);
+        Guard guard = new Guard(requests, auditor, new Meter(accounts, authors, share), turns, copy);
         tokens = Tokens.of(security.auth.tokens(), guard);
         passwords = new Passwords(security.auth.bcryptCost());
         admission = new Admission(guard, tokens, passwords, auditor);
@@ -100,17 +101,16 @@ public final class Gate implements AutoCloseable {
         forwardingClient = new ForwardingClient(dialer, requestBytes);
         forwarder = new Forwarder(config.id(), requests, forwardingClient, config.limits().times().proxyMillis(),
                 budgets.share(MemoryPlan.Share.FORWARDS), budgets.count("forwarding_connections", config.limits().counts().proxiedMax()));
-        requests.listen(new AuthListener() {
-            @Override
-            public void loggedIn(long index, AuthCommand.Login login) {
-                tokens.loggedIn(index, login);
-            }
+    }
 
-            @Override
-            public void changed(AuthState now) {
-                watches.checkPermits();
-            }
-        });
+    @Override
+    public void loggedIn(long index, AuthCommand.Login login) {
+        tokens.loggedIn(index, login);
+    }
+
+    @Override
+    public void changed(AuthState now) {
+        watches.checkPermits();
     }
 
     public Admission admission() {

@@ -38,19 +38,16 @@ final class Guard {
     private final Limiter limiter;
     private final Meter meter;
     private final @Nullable WriteTurns turns;
-    private volatile @Nullable CopyDriver copy;
+    private final @Nullable CopyDriver copy;
 
     /// @param turns null if writes never wait for their turn
-    Guard(Requests requests, Auditor auditor, Meter meter, @Nullable WriteTurns turns) {
+    Guard(Requests requests, Auditor auditor, Meter meter, @Nullable WriteTurns turns, @Nullable CopyDriver copy) {
+        this.copy = copy;
         this.meter = meter;
         this.turns = turns;
         this.requests = requests;
         this.auditor = auditor;
         limiter = new Limiter(requests::limits, requests::store, System::nanoTime, Thread::startVirtualThread);
-    }
-
-    void attach(CopyDriver driver) {
-        copy = driver;
     }
 
     @Nullable

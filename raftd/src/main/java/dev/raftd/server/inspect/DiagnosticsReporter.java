@@ -44,7 +44,7 @@ final class DiagnosticsReporter {
     private final Inspector.MemberSettings settings;
     private final long tickMillis;
     private final Counters counters;
-    private volatile Supplier<TlsEvidence> tls = () -> new TlsEvidence(List.of(), List.of());
+    private final Supplier<TlsEvidence> tls;
     private final LogReader log;
     private final LeaderChanges leaderChanges;
     private final LogProgress progress;
@@ -54,7 +54,8 @@ final class DiagnosticsReporter {
     private final IntSupplier recentStarts;
 
     DiagnosticsReporter(Inspector.MemberSettings settings, Counters counters, LogReader log, LeaderChanges leaderChanges,
-            LogProgress progress, WriteRates writeRates, LongSupplier nanoTime, IntSupplier recentStarts) {
+            LogProgress progress, WriteRates writeRates, LongSupplier nanoTime, IntSupplier recentStarts, Supplier<TlsEvidence> tls) {
+        this.tls = tls;
         this.settings = settings;
         tickMillis = settings.tickMillis();
         this.counters = counters;
@@ -116,10 +117,6 @@ final class DiagnosticsReporter {
                 observed.loop(), observed.cpu(), writer(observed, loopPart.status), observed.peers().heard(), observed.peers().links(),
                 tls.get(),
                 counters.valueReads.evidence(nanoTime.getAsLong()));
-    }
-
-    void reportTls(Supplier<TlsEvidence> source) {
-        tls = source;
     }
 
     private GrowthSamples.LogEnd logEnd(Observation observed, StatusResponse status) {

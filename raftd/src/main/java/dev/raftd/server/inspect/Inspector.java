@@ -48,6 +48,11 @@ public final class Inspector implements Inspection {
     public record MemberSettings(StatusResponse.MemberIdentity self, long tickMillis, int electionTicks, long uncommittedBytesMax,
             int inflightsMax) {}
 
+    /// What other components add to the member's status and evidence. The suppliers must not block.
+    public record Reports(Supplier<@Nullable BackupStatus> backup, Supplier<@Nullable FollowStatus> follow, Supplier<TlsEvidence> tls) {
+        public static final Reports NONE = new Reports(() -> null, () -> null, () -> new TlsEvidence(List.of(), List.of()));
+    }
+
     private static final String STARTED = "started";
     private static final long RECENT_STARTS_MILLIS = 60_000;
 
@@ -78,7 +83,7 @@ public final class Inspector implements Inspection {
     /// @param clock      wall-clock time, for display only
     public Inspector(MemberSettings settings, ObservedMember member, Instruments instruments, Storage log, Executor background,
             LongSupplier nanoTime,
-            InstantSource clock) {
+            InstantSource clock, Reports reports) {
         self = settings.self;
         this.member = member;
         this.instruments = instruments;
@@ -87,9 +92,9 @@ public final class Inspector implements Inspection {
         this.clock = clock;
         this.nanoTime = nanoTime;
         watch = new IncidentWatch(settings, incidents);
-        statusReporter = new StatusReporter(self, instruments, this.log, nanoTime);
+        statusReporter = new StatusReporter(self, instruments, this.log, nanoTime, reports);
         diagnostics = new DiagnosticsReporter(settings, instruments.counters(), this.log, leaderChanges, progress, writeRates, nanoTime,
-                this::recentStarts);
+                this::recentStarts, reports.tls);
         samples = new SampleLog(progress, instruments.counters());
         live = new LiveView(instruments.traffic(), clock);
     }
@@ -264,20 +269,5 @@ public final class Inspector implements Inspection {
     @Override
     public AutoCloseable followReadys(Consumer<ReadyTrace> consumer) {
         return instruments.readys().follow(consumer);
-    }
-
-    /// Adds the continuous backup to the member's status. The supplier must not block.
-    public void reportBackup(Supplier<@Nullable BackupStatus> backup) {
-        statusReporter.reportBackup(backup);
-    }
-
-    /// Adds the state of a copy to the member's status. The supplier must not block.
-    public void reportFollow(Supplier<@Nullable FollowStatus> follow) {
-        statusReporter.reportFollow(follow);
-    }
-
-    /// Adds the member's certificates and failed handshakes to its evidence. The supplier must not block.
-    public void reportTls(Supplier<TlsEvidence> tls) {
-        diagnostics.reportTls(tls);
     }
 }

@@ -1,7 +1,5 @@
 package dev.raftd.server.inspect;
 
-import dev.raftd.api.BackupStatus;
-import dev.raftd.api.FollowStatus;
 import dev.raftd.api.StatusResponse.ActivityStatus;
 import dev.raftd.api.StatusResponse.ConfigStatus;
 import dev.raftd.api.StatusResponse.DiskTotals;
@@ -24,8 +22,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Creates a member's status from its published state and the state of its core.
 final class StatusReporter {
@@ -34,23 +30,15 @@ final class StatusReporter {
     private final LogReader log;
     private final LongSupplier nanoTime;
     private final long startNanos;
-    private volatile Supplier<@Nullable BackupStatus> backup = () -> null;
-    private volatile Supplier<@Nullable FollowStatus> follow = () -> null;
+    private final Inspector.Reports reports;
 
-    StatusReporter(StatusResponse.MemberIdentity self, Instruments instruments, LogReader log, LongSupplier nanoTime) {
+    StatusReporter(StatusResponse.MemberIdentity self, Instruments instruments, LogReader log, LongSupplier nanoTime, Inspector.Reports reports) {
+        this.reports = reports;
         this.self = self;
         this.instruments = instruments;
         this.log = log;
         this.nanoTime = nanoTime;
         startNanos = nanoTime.getAsLong();
-    }
-
-    void reportBackup(Supplier<@Nullable BackupStatus> status) {
-        backup = status;
-    }
-
-    void reportFollow(Supplier<@Nullable FollowStatus> status) {
-        follow = status;
     }
 
     /// Called on the raft loop.
@@ -68,7 +56,7 @@ final class StatusReporter {
                 config, peers, store(seen), seen.disk().status(), instruments.alarms().list(),
                 instruments.readys().seq(), (now - startNanos) / 1_000_000, activity(seen, raft.uncommittedBytes(), now),
                 new StatusResponse.FormatStatus(seen.view().store().level(), seen.peers().announcedLevel()), seen.capacity(),
-                backup.get(), follow.get());
+                reports.backup().get(), reports.follow().get());
     }
 
     private static StoreStatus store(Observation seen) {

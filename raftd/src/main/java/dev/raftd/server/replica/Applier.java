@@ -23,7 +23,6 @@ import dev.raftd.server.lease.LeaseClock;
 import dev.raftd.server.statecheck.HashRing;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Applies committed entries in order to the store and the configuration, with the same result on every member. Confined to the raft loop,
@@ -39,24 +38,22 @@ final class Applier implements StoreObserver {
     private StateMachine machine;
     private long term;
     private final LeaseClock leases;
-    private volatile StoreListener listener = StoreListener.NONE;
-    private volatile AuthListener authListener = AuthListener.NONE;
+    private final ReplicaListeners listeners;
     private AuthState reportedAuth;
     /// The end of the log when the member started.
     private final long startIndex;
     private final long startTerm;
-    private volatile ObjLongConsumer<StoreView> compactionListener = (before, revision) -> before.close();
 
     /// @param store the store to continue with
     /// @param conf  the configuration at its index
-    Applier(RawNode raft, SnapshotGate storage, HashRing hashes, Compactor compactor, Counters counters, Logger logger, LeaseClock leases,
-            KvStore store, ConfState conf) {
-        this.raft = raft;
-        this.storage = storage;
+    Applier(ReadyProcessor.ReplicaParts parts, HashRing hashes, LeaseClock leases, KvStore store, ConfState conf) {
+        raft = parts.raft();
+        storage = parts.storage().log();
+        compactor = parts.storage().compactor();
+        counters = parts.instruments().counters();
+        logger = parts.config().logger();
+        listeners = parts.listeners();
         this.hashes = hashes;
-        this.compactor = compactor;
-        this.counters = counters;
-        this.logger = logger;
         this.leases = leases;
         this.store = store;
         machine = new StateMachine(store, conf, raft);
@@ -67,28 +64,15 @@ final class Applier implements StoreObserver {
         store.observe(this);
     }
 
-    void listen(AuthListener newListener) {
-        authListener = newListener;
-    }
-
-    void listen(StoreListener newListener) {
-        listener = newListener;
-    }
-
     /// Thread-safe.
     WatchStatus watches() {
-        return listener.status();
-    }
-
-    /// See [Replica#beforeCompactions].
-    void beforeCompactions(ObjLongConsumer<StoreView> newListener) {
-        compactionListener = newListener;
+        return listeners.store().status();
     }
 
     @Override
     public void compacting(StoreView before, long revision) {
-        compactionListener.accept(store.view(), revision);
-        listener.compacting(before);
+        listeners.compacting().accept(store.view(), revision);
+        listeners.store().compacting(before);
     }
 
     @Override
@@ -101,7 +85,7 @@ final class Applier implements StoreObserver {
     public void loggedIn(Entry entry, AuthCommand.Login login) {
         // a later leader can replace entries that were not committed at the start
         if (entry.index() > startIndex || entry.term() > startTerm) {
-            authListener.loggedIn(entry.index(), login);
+            listeners.auth().get().loggedIn(entry.index(), login);
         }
     }
 
@@ -138,9 +122,9 @@ final class Applier implements StoreObserver {
         StoreState published = store.publish();
         if (!published.auth().equals(reportedAuth)) {
             reportedAuth = published.auth();
-            authListener.changed(reportedAuth);
+            listeners.auth().get().changed(reportedAuth);
         }
-        listener.changed();
+        listeners.store().changed();
         return published;
     }
 

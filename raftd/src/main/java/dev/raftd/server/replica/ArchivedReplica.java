@@ -2,9 +2,7 @@ package dev.raftd.server.replica;
 
 import dev.raftd.raft.Storage;
 import dev.raftd.raftpb.SnapshotMetadata;
-import dev.raftd.server.archive.ArchiveSettings;
 import dev.raftd.server.archive.ArchiveSource;
-import dev.raftd.server.archive.Archiver;
 import dev.raftd.server.archive.CommitHistory;
 import dev.raftd.server.archive.CommitTime;
 import dev.raftd.server.incarnation.KnownPeers;
@@ -36,10 +34,9 @@ import org.jspecify.annotations.Nullable;
 /// @param waiter blocks until the replica has answered
 public record ArchivedReplica(long clusterId, Replica replica, Recovery.Recovered stored, KnownPeers peers,
         Consumer<CompletableFuture<?>> waiter) implements ArchiveSource {
-    /// Call it before the raft loop runs.
-    public Archiver archiver(ArchiveSettings settings, Archiver.Environment environment) {
-        CommitHistory times = new CommitHistory(stored.log()::firstIndex);
-        replica.listen(new CommitListener() {
+    /// The listener that fills the history for an archiver.
+    public static CommitListener recording(CommitHistory times) {
+        return new CommitListener() {
             @Override
             public void committed(long index, long earliestMillis, long latestMillis) {
                 times.committed(index, new CommitTime(earliestMillis, latestMillis));
@@ -49,8 +46,7 @@ public record ArchivedReplica(long clusterId, Replica replica, Recovery.Recovere
             public void applied(long index, long revision, long hash) {
                 times.applied(new AppliedState(index, revision, hash));
             }
-        });
-        return new Archiver(settings, this, times, environment);
+        };
     }
 
     /// The site of this member while it runs. A learner cannot help to form a quorum, and a wrong store must not become a new cluster's.

@@ -62,7 +62,7 @@ final class ClientRequests implements Requests {
     private final JourneyRecorder journeys;
     private volatile boolean closing;
     private volatile boolean hasAnnounced;
-    private volatile @Nullable ForwardedCalls forwarded;
+    private final @Nullable ForwardedCalls forwarded;
 
     ClientRequests(Replica replica, RequestLimiter limiter, SnapshotFiles files, Replica.ReplicaEnvironment environment) {
         this.replica = replica;
@@ -76,6 +76,8 @@ final class ClientRequests implements Requests {
         counters = replica.instruments().counters();
         journeys = replica.instruments().journeys();
         leaderRequests = new LeaderRequests(config, processor, this::submit, environment.probe(), background);
+        ReplicaListeners.Forwarding forwarding = replica.listeners.forwarding();
+        forwarded = forwarding == null ? null : new ForwardedCalls(replica, forwarding.forwarder(), forwarding.threads());
     }
 
     /// Rejects requests from now on.
@@ -101,10 +103,6 @@ final class ClientRequests implements Requests {
                 propose(requester, command, requestId, reply);
             }
         }));
-    }
-
-    void forwardThrough(ForwardedCalls calls) {
-        forwarded = calls;
     }
 
     /// Null unless the changes of clients go to the source, or wait for a switch.
@@ -391,11 +389,6 @@ final class ClientRequests implements Requests {
             hasAnnounced = true;
         }
         return !hasAnnounced && expectsLeader();
-    }
-
-    @Override
-    public void listen(AuthListener listener) {
-        processor.listen(listener);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.raftd.server.replica;
 
-import dev.raftd.server.follow.CopyForwarder;
 import dev.raftd.server.follow.CopyHost;
 import dev.raftd.server.kv.FollowCommand;
 import dev.raftd.server.kv.Requester;
@@ -12,20 +11,12 @@ import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /// Connects the driver of a copy to a replica.
 ///
 /// @param waiter blocks until the replica has answered
 public record FollowingReplica(Replica replica, Consumer<CompletableFuture<?>> waiter) implements CopyHost {
-    /// Must be called before clients are served.
-    ///
-    /// @param threads starts a thread for each call
-    public void forwardThrough(CopyForwarder forwarder, Executor threads) {
-        replica.requests.forwardThrough(new ForwardedCalls(replica, forwarder, threads));
-    }
-
     @Override
     public List<Long> heldLeases() {
         return replica.processor.leases().holds().waiting();

@@ -24,11 +24,11 @@ final class ForwardedCalls {
     private static final int OPEN_MAX = 10_000;
 
     private final Replica replica;
-    private final CopyForwarder forwarder;
+    private final Supplier<CopyForwarder> forwarder;
     private final Executor threads;
     private final Semaphore open = new Semaphore(OPEN_MAX);
 
-    ForwardedCalls(Replica replica, CopyForwarder forwarder, Executor threads) {
+    ForwardedCalls(Replica replica, Supplier<CopyForwarder> forwarder, Executor threads) {
         this.replica = replica;
         this.forwarder = forwarder;
         this.threads = threads;
@@ -40,12 +40,12 @@ final class ForwardedCalls {
             StoreState now = replica.view().store();
             reply.ok(new CommandResult(now.appliedIndex(), now.position().term(), result));
         });
-        run(() -> forwarder.change(requester, command, hasRequestId), positioned, locally);
+        run(() -> forwarder.get().change(requester, command, hasRequestId), positioned, locally);
     }
 
     @SuppressWarnings("NullAway") // it does not see that the type argument is nullable
     void lease(long id, boolean renews, Reply<@Nullable LeaseTime> reply, Runnable locally) {
-        run(() -> forwarder.lease(id, renews), reply.after(
+        run(() -> forwarder.get().lease(id, renews), reply.after(
                 lease -> reply
                         .ok(lease.exists() ? new LeaseTime(id, lease.grantedSeconds(), Math.max(0, lease.remainingSeconds())) : null)),
                 locally);

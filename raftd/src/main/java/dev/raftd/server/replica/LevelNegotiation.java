@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// Knows the [FormatLevel] that each member supports, and decides how far a leader may raise the cluster's level.
 ///
 /// Members announce their level in the handshake and not in the log: release cf918151 must be able to read the log, and an entry would
-/// still claim support after its member was rolled back. Confined to the raft loop, except for [#announced], [#listen] and
+/// still claim support after its member was rolled back. Confined to the raft loop, except for [#announced] and
 /// [#unsupportedByLeader].
 final class LevelNegotiation {
     private static final Logger LOG = LoggerFactory.getLogger(LevelNegotiation.class);
@@ -26,20 +26,17 @@ final class LevelNegotiation {
     private final int supported;
     /// The level in each peer's latest handshake.
     private final ConcurrentHashMap<Long, Integer> peers = new ConcurrentHashMap<>();
-    private volatile IntConsumer listener = _ -> {};
+    private final IntConsumer listener;
     private int reported = FormatLevel.BASE;
 
-    LevelNegotiation(ReplicaConfig config) {
+    LevelNegotiation(ReplicaConfig config, IntConsumer listener) {
+        this.listener = listener;
         self = config.self().id();
         supported = config.features().levelMax();
     }
 
     void announced(long peer, int level) {
         peers.put(peer, level);
-    }
-
-    void listen(IntConsumer newListener) {
-        listener = newListener;
     }
 
     /// The level at which a leader may propose: the highest one that all members support, including learners. A member that is not running

@@ -55,7 +55,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -71,7 +70,7 @@ final class ReadyProcessor implements ReadyHandler {
     ///
     /// @param removed called once, when this member was removed and the remaining members can work without it
     record ReplicaParts(ReplicaConfig config, RawNode raft, DiskParts storage, Transport transport, Inbox inbox, Instruments instruments,
-            FatalHandler fatal, Runnable removed) {}
+            FatalHandler fatal, Runnable removed, ReplicaListeners listeners) {}
 
     /// The components that write to the disk.
     record DiskParts(SnapshotGate log, LogWriter writer, Compactor compactor, IndexWriter index, Backups backups,
@@ -102,7 +101,7 @@ final class ReadyProcessor implements ReadyHandler {
     private final RemovalShutdown removalShutdown;
     private final Map<Long, String> bootstrapPeerUrls;
     private boolean diskFull;
-    private final List<CommitClock> commitClocks = new ArrayList<>();
+    private final List<CommitClock> commitClocks;
     /// The error with which all requests are rejected; null while this member serves them.
     private @Nullable ErrorCode closed;
 
@@ -126,15 +125,17 @@ final class ReadyProcessor implements ReadyHandler {
         removalShutdown = new RemovalShutdown(self, config.timing().electionTicks());
         leases = new LeaseClock(new LeaseClock.Timing(config.timing().tickMillis(), config.timing().electionTicks(),
                 config.features().leaseCheckpointMillis()));
-        levels = new LevelNegotiation(config);
-        applier = new Applier(raft, storage.log, hashes, storage.compactor, counters, config.logger(), leases,
-                store, conf);
+        levels = new LevelNegotiation(config, parts.listeners.levelRaised());
+        applier = new Applier(parts, hashes, leases, store, conf);
+        commitClocks = parts.listeners.commits().stream()
+                .map(listener -> new CommitClock(listener, config.timing(), raft::term, raft.basicStatus().commit())).toList();
         events = new ClusterEvents(self, raft.logState().committed(), LoggerFactory.getLogger(ClusterEvents.class)::info);
         leaseKeeper = new LeaseKeeper(this, leases);
         upkeep = new StoreUpkeep(this, parts, applier);
         handover = new Handover(this, config, raft);
         this.bootstrapPeerUrls = bootstrapPeerUrls;
-        StoreState published = applier.publish();
+        // not through the applier, whose listeners may not be complete yet
+        StoreState published = store.publish();
         view = new MemberView(published, applier::view, conf, 0, raft.basicStatus().term(), StateType.FOLLOWER, published.wasRemoved(self),
                 Map.of());
         if (view.removed()) {
@@ -142,18 +143,6 @@ final class ReadyProcessor implements ReadyHandler {
             removalShutdown.removed(0);
             logRemoval();
         }
-    }
-
-    void listen(CommitListener listener) {
-        commitClocks.add(new CommitClock(listener, config.timing(), raft::term, raft.basicStatus().commit()));
-    }
-
-    void listen(StoreListener listener) {
-        applier.listen(listener);
-    }
-
-    void listen(AuthListener listener) {
-        applier.listen(listener);
     }
 
     /// Any thread.
@@ -170,10 +159,6 @@ final class ReadyProcessor implements ReadyHandler {
     /// authentication is rejected, and proposed again when it is next due. Any thread.
     Requester ownRequester() {
         return view.store().auth().isEnabled() ? Requester.MEMBER : Requester.ANONYMOUS;
-    }
-
-    void beforeCompactions(ObjLongConsumer<StoreView> listener) {
-        applier.beforeCompactions(listener);
     }
 
     WatchStatus watches() {

@@ -19,16 +19,15 @@ import dev.raftd.server.inspect.Inspector;
 import dev.raftd.server.inspect.Instruments;
 import dev.raftd.server.inspect.Observation;
 import dev.raftd.server.inspect.ObservedMember;
-import dev.raftd.server.journey.JourneyRecorder;
 import dev.raftd.server.journey.JourneyRecorder.DurableBatch;
-import dev.raftd.server.kv.FormatLevel;
+import dev.raftd.server.journey.JourneyRecorder;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.MemberInfo;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.lease.ExpiryCounter;
 import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.membership.PeerProbe;
-import dev.raftd.server.lease.ExpiryCounter;
 import dev.raftd.server.memory.Budgets;
 import dev.raftd.server.memory.SpareStore;
 import dev.raftd.server.repair.RepairAnswer;
@@ -49,10 +48,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A running member. It has no threads: [ReplicaThreads] provides two, and a simulation runs its turns.
@@ -80,12 +77,13 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     /// @param probe      checks a new member's URL
     /// @param removed    called once on the raft loop, when this member has been removed and may shut down
     /// @param recording  configures the recording of the core
+    /// @param budgets    receives the limits on pending requests, and has the spare store for received snapshots; null for none
     public record ReplicaEnvironment(Function<Replica, Transport> transport, Executor background, FatalHandler fatal,
-            LongSupplier nanoTime, PeerProbe probe, Runnable removed, FlightRecording recording) {
+            LongSupplier nanoTime, PeerProbe probe, Runnable removed, FlightRecording recording, @Nullable Budgets budgets) {
         /// An environment without recording.
         public ReplicaEnvironment(Function<Replica, Transport> transport, Executor background, FatalHandler fatal, LongSupplier nanoTime,
                 PeerProbe probe, Runnable removed) {
-            this(transport, background, fatal, nanoTime, probe, removed, FlightRecording.OFF);
+            this(transport, background, fatal, nanoTime, probe, removed, FlightRecording.OFF, null);
         }
     }
 
@@ -111,8 +109,8 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     private final RequestLimiter limiter;
     final ClientRequests requests;
     private final RepairRequests repairs;
-    private volatile Runnable onStateDiffers = () -> {};
-    private volatile SpareStore spare = new SpareStore(Long.MAX_VALUE);
+    final ReplicaListeners listeners;
+    private final SpareStore spare;
     private volatile boolean diskFull;
     /// Completed once there are no pending requests.
     private volatile @Nullable CompletableFuture<Void> allAnswered;
@@ -121,12 +119,13 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     private final CompletableFuture<Void> recovered = new CompletableFuture<>();
 
     /// Continues from the stored state. If nothing was ever stored, starts as `bootstrap` specifies.
-    public Replica(ReplicaConfig config, Recovery.Recovered stored, Bootstrap bootstrap, ReplicaEnvironment environment) {
-        this(config, stored, bootstrap, environment, StartingStore.Preloaded.NONE);
+    public Replica(ReplicaConfig config, Recovery.Recovered stored, Bootstrap bootstrap, ReplicaEnvironment environment, ReplicaListeners listeners) {
+        this(config, stored, bootstrap, environment, listeners, StartingStore.Preloaded.NONE);
     }
 
     public Replica(ReplicaConfig config, Recovery.Recovered stored, Bootstrap bootstrap, ReplicaEnvironment environment,
-            StartingStore.Preloaded preloaded) {
+            ReplicaListeners listeners, StartingStore.Preloaded preloaded) {
+        this.listeners = listeners;
         this.config = config;
         self = config.self().id();
         log = stored.log();
@@ -137,6 +136,10 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         counters = instruments.counters();
         journeys = instruments.journeys();
         limiter = new RequestLimiter(config.limits(), counters);
+        spare = environment.budgets == null ? new SpareStore(Long.MAX_VALUE) : environment.budgets.spareStore();
+        if (environment.budgets != null) {
+            limiter.addTo(environment.budgets);
+        }
         FatalHandler fatal = environment.fatal;
         values = new StoredValues(log, stored.snapshots(), config.history().values(), environment, counters.valueReads);
         SnapshotFiles files = new SnapshotFiles(stored.snapshots(), values);
@@ -161,7 +164,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         Backups backups = new Backups(files, compactor, background, config.limits().requestTimeoutTicks());
         ReadyProcessor.ReplicaParts parts = new ReadyProcessor.ReplicaParts(config, raft,
                 new ReadyProcessor.DiskParts(gate, writer, compactor, index, backups, maintenance), transport, inbox, instruments, fatal,
-                environment.removed);
+                environment.removed, listeners);
         processor = new ReadyProcessor(parts, store, hashes, start.conf(), bootstrap.peerUrls());
         requests = new ClientRequests(this, limiter, files, environment);
         repairs = new RepairRequests(config, processor, inbox);
@@ -172,7 +175,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
                 new Inspector.MemberSettings(config.self(), config.timing().tickMillis(), config.timing().electionTicks(),
                         config.limits().flow().uncommittedBytes(),
                         config.limits().flow().inflightMessages()),
-                this, instruments, log, background, nanoTime, config.timing().clock());
+                this, instruments, log, background, nanoTime, config.timing().clock(), listeners.reports());
         if (comparison.isWrong()) {
             processor.stateDiffers(Collections.emptySortedSet());
             comparison.keepVerdict();
@@ -237,7 +240,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
 
     private void stateDiffers(SortedSet<Long> correct) {
         runOnLoop(() -> processor.stateDiffers(correct));
-        onStateDiffers.run();
+        listeners.stateDiffers().run();
     }
 
     // the raft loop
@@ -502,23 +505,11 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         return instruments;
     }
 
-    /// Adds the limits on pending requests to the member's budgets, and loads received snapshots within their spare store. Call it
-    /// before the raft loop runs.
-    public void addLimitsTo(Budgets budgets) {
-        limiter.addTo(budgets);
-        spare = budgets.spareStore();
-    }
-
     // store comparison
 
     /// This replica's side of the store comparison.
     public LocalState comparison() {
         return comparison;
-    }
-
-    /// Sets the listener that runs when a comparison has found this member's store wrong.
-    public void onStateDiffers(Runnable listener) {
-        onStateDiffers = listener;
     }
 
     /// See [StateComparison#keepVerdict]. Call it periodically on the thread that compares the stores.
@@ -558,28 +549,6 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     @Override
     public Evidence.WaitingRequests waiting() {
         return processor.waiting();
-    }
-
-    /// Adds a listener for new states of the store. Call it before the raft loop runs.
-    public void listen(StoreListener listener) {
-        processor.listen(listener);
-    }
-
-    /// Adds a listener for commits. Call it before the raft loop runs.
-    public void listen(CommitListener listener) {
-        processor.listen(listener);
-    }
-
-    /// Sets the listener for compactions. Before each compaction, the listener receives a view of the store, which it must close, and
-    /// the compaction revision. Call this method before the raft loop runs.
-    public void beforeCompactions(ObjLongConsumer<StoreView> listener) {
-        processor.beforeCompactions(listener);
-    }
-
-    /// Sets the listener for a format level above [FormatLevel#BASE]. It runs on the raft loop, at the first tick and whenever the level has
-    /// risen. Call this method before the raft loop runs.
-    public void onLevel(IntConsumer listener) {
-        processor.levels().listen(listener);
     }
 
     /// The last published state of the store. Thread-safe; the caller must close the view.

@@ -75,9 +75,6 @@ public interface Requests {
     /// authentication was enabled.
     boolean isJoining();
 
-    /// Sets the listener for logins and for changes of users and roles.
-    void listen(AuthListener listener);
-
     /// The remaining time of a lease; null if it does not exist. Only the leader knows it.
     ///
     /// @param renew whether to renew the lease

@@ -6,6 +6,7 @@ import dev.raftd.raft.Logger;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.raftpb.SnapshotMetadata;
+import dev.raftd.server.archive.CommitHistory;
 import dev.raftd.server.follow.CopyDriver;
 import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.incarnation.IncarnationHistory;
@@ -17,11 +18,14 @@ import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairRequest;
 import dev.raftd.server.repair.SelfRepair;
+import dev.raftd.server.replica.ArchivedReplica;
 import dev.raftd.server.replica.Bootstrap;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.ReplicaConfig;
+import dev.raftd.server.replica.ReplicaListeners;
 import dev.raftd.server.replica.ReplicaTurns;
 import dev.raftd.server.replica.SnapshotFiles;
+import dev.raftd.server.replica.StoreListener;
 import dev.raftd.server.replica.Transport;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
@@ -77,10 +81,14 @@ final class RepairMember implements Transport {
         levelMax = world.levelMax;
         ReplicaConfig config = new ReplicaConfig(self, timing, world.limits, world.random.nextLong(), Logger.SILENT)
                 .with(new ReplicaConfig.Features(levelMax, ReplicaConfig.Features.DEFAULT.leaseCheckpointMillis()));
+        CommitHistory commits = new CommitHistory(recovered.log()::firstIndex);
+        ReplicaListeners listeners = new ReplicaListeners(StoreListener.NONE,
+                world.backup == null ? List.of() : List.of(ArchivedReplica.recording(commits)),
+                new ReplicaListeners.Forwarding(() -> driver().forwarder(), this::forward));
         replica = new Replica(config, recovered, bootstrap,
                 new Replica.ReplicaEnvironment(_ -> this, task -> machine.after(RunParameters.MILLIS, task), RepairMember::fail,
-                        world.events::nowNanos, PeerProbe.NONE, () -> machine.after(0, () -> stopAfterRemoval(dir))));
-        backup = world.backup == null ? null : world.backup.start(this, clusterId, recovered, known);
+                        world.events::nowNanos, PeerProbe.NONE, () -> machine.after(0, () -> stopAfterRemoval(dir))), listeners);
+        backup = world.backup == null ? null : world.backup.start(this, clusterId, recovered, known, commits);
         driver = world.copy == null ? null : world.copy.start(this);
         turns = new ReplicaTurns(replica);
         traced = replica.view();
@@ -94,6 +102,13 @@ final class RepairMember implements Transport {
 
     CopyDriver driver() {
         return Objects.requireNonNull(driver);
+    }
+
+    private void forward(Runnable call) {
+        Objects.requireNonNull(world.copy).fibers.start(machine, () -> {
+            call.run();
+            machine.after(0, this::work);
+        });
     }
 
     private static void fail(Throwable cause) {

@@ -3,6 +3,7 @@ package dev.raftd.server.sim;
 import dev.raftd.server.archive.ArchiveSettings;
 import dev.raftd.server.archive.ArchiveSource;
 import dev.raftd.server.archive.Archiver;
+import dev.raftd.server.archive.CommitHistory;
 import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.replica.ArchivedReplica;
 import dev.raftd.server.storage.Recovery;
@@ -37,14 +38,14 @@ final class SimBackup {
         target = new SimTarget(world, files, () -> fault, fibers::sleep);
     }
 
-    MemberBackup start(RepairMember member, long clusterId, Recovery.Recovered stored, KnownPeers peers) {
+    MemberBackup start(RepairMember member, long clusterId, Recovery.Recovered stored, KnownPeers peers, CommitHistory commits) {
         ArchivedReplica source = new ArchivedReplica(clusterId, member.replica, stored, peers, answer -> {
             member.machine.after(0, member::work);
             while (!answer.isDone()) {
                 fibers.sleep(ANSWER_NANOS);
             }
         });
-        Archiver archiver = source.archiver(new ArchiveSettings(target, retention),
+        Archiver archiver = new Archiver(new ArchiveSettings(target, retention), source, commits,
                 new Archiver.Environment(world::wallClock, () -> world.events.nowNanos() / RunParameters.MILLIS, world.random::nextLong));
         fibers.repeat(member.machine, archiver.tasks(), () -> true);
         return new MemberBackup(source, archiver);

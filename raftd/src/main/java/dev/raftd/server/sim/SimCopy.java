@@ -88,10 +88,6 @@ final class SimCopy implements CopyClock {
             }
         });
         CopyDriver driver = new CopyDriver(settings, host, source, this, _ -> {});
-        host.forwardThrough(driver.forwarder(), call -> fibers.start(member.machine, () -> {
-            call.run();
-            member.machine.after(0, member::work);
-        }));
         fibers.repeat(member.machine, driver.tasks(), driver::hasSource);
         return driver;
     }

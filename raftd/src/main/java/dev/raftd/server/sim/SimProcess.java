@@ -10,6 +10,7 @@ import dev.raftd.server.membership.PeerProbe;
 import dev.raftd.server.replica.CommitListener;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.ReplicaConfig;
+import dev.raftd.server.replica.ReplicaListeners;
 import dev.raftd.server.replica.ReplicaTurns;
 import dev.raftd.server.replica.Requests;
 import dev.raftd.server.replica.SnapshotFiles;
@@ -25,6 +26,7 @@ import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.watch.Watches;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -154,14 +156,12 @@ final class SimProcess {
                 world.values.limits(random.fork("values")))
                 .with(world.formats.features(id()));
         SnapshotFiles files = new SnapshotFiles(recovered.snapshots());
+        watches = new Watches(() -> replica().store(), this::queueWatchTask);
         Replica created = new Replica(config, recovered, node.bootstrap(),
                 new Replica.ReplicaEnvironment(receiver -> transport(receiver, files),
-                        this::background, this::fatal, this::localNanos, PeerProbe.NONE, this::removed));
+                        this::background, this::fatal, this::localNanos, PeerProbe.NONE, this::removed),
+                new ReplicaListeners(watches, List.of(new CommitObserver()), null));
         replica = created;
-        Watches watchService = new Watches(created::store, this::queueWatchTask);
-        created.listen(watchService);
-        watches = watchService;
-        created.listen(new CommitObserver());
         turns = new ReplicaTurns(created);
         if (turns.store().appliedIndex() > recovered.snapshot().index()) {
             world.coverage.hit("started from the index file");

@@ -53,7 +53,7 @@ final class WatchStreamTest {
     private final Gate gate = new Gate(new HttpConfig(1, "127.0.0.1", Set.of()), RequestLimits.DEFAULT, Gate.Security.DEFAULT,
             new FakeRequests(),
             watches,
-            new PeerDialer(), new Budgets(MemoryPlan.of(1 << 30)));
+            new PeerDialer(), new Budgets(MemoryPlan.of(1 << 30)), null);
     private final Client client = new Client();
     private final WatchStream stream;
 

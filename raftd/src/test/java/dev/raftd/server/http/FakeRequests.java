@@ -177,7 +177,9 @@ public final class FakeRequests implements Requests, Inspection {
     }
 
     private Gate gate(HttpConfig config) {
-        return new Gate(config, limits, security, this, watches, new PeerDialer(), new Budgets(plan));
+        Gate gate = new Gate(config, limits, security, this, watches, new PeerDialer(), new Budgets(plan), null);
+        authListener = gate;
+        return gate;
     }
 
     public Gate gate(long id) {
@@ -279,11 +281,6 @@ public final class FakeRequests implements Requests, Inspection {
     @Override
     public synchronized AuthState auth() {
         return store.publish().auth();
-    }
-
-    @Override
-    public void listen(AuthListener listener) {
-        authListener = listener;
     }
 
     @Override

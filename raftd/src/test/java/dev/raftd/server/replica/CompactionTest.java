@@ -90,9 +90,9 @@ class CompactionTest {
         long follower = cluster.follower();
         cluster.kill(follower);
         write(0, 300);
-        cluster.start(follower);
         Budgets budgets = new Budgets(MemoryPlan.of(1 << 30));
-        cluster.replica(follower).addLimitsTo(budgets);
+        cluster.nodes.get(follower).budgets = budgets;
+        cluster.start(follower);
         Budget spare = budgets.named("spare_store");
         List<Long> used = new ArrayList<>();
         budgets.spareStore().onShortage(() -> used.add(spare.used()));

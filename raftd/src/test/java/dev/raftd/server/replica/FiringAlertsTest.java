@@ -330,7 +330,7 @@ class FiringAlertsTest {
         var status = site.cluster.status(site.watched);
         return new Inspector(new Inspector.MemberSettings(status.self(), TestCluster.TICK_MILLIS, TestCluster.ELECTION_TICKS, 1 << 20, 256),
                 lacking, replica.instruments(), site.cluster.nodes.get(site.watched).recovered.log(), Runnable::run, () -> 1,
-                InstantSource.system());
+                InstantSource.system(), Inspector.Reports.NONE);
     }
 
     private static @Nullable Path promtool() {

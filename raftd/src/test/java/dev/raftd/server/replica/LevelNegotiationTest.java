@@ -79,11 +79,9 @@ final class LevelNegotiationTest {
         restart(2, ReplicaConfig.Features.DEFAULT);
         TestCluster.ok(cluster.<TransferResponse>ask(reply -> cluster.replica(cluster.leader()).requests().transfer(1, reply)));
         assertBaseLevel();
-        List<Integer> reported = new ArrayList<>();
-        cluster.replica(2).onLevel(reported::add);
         restart(3, ReplicaConfig.Features.DEFAULT);
         awaitAutomaticLevel();
-        assertThat(reported).containsExactly(FormatLevel.AUTOMATIC_MAX);
+        assertThat(cluster.nodes.get(2L).levels).containsExactly(FormatLevel.AUTOMATIC_MAX);
     }
 
     @Test

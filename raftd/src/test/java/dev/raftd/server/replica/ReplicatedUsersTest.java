@@ -50,7 +50,7 @@ final class ReplicatedUsersTest {
 
     private Events listen(long id) {
         Events events = new Events();
-        cluster.replica(id).requests().listen(events);
+        cluster.nodes.get(id).auth = events;
         return events;
     }
 

@@ -7,10 +7,12 @@ import dev.raftd.api.WriteResponse;
 import dev.raftd.raft.Logger;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
+import dev.raftd.server.inspect.Inspector;
 import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.PeerProbe;
+import dev.raftd.server.memory.Budgets;
 import dev.raftd.server.replica.Replica.FlightRecording;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
@@ -69,6 +71,11 @@ final class TestCluster {
         /// Whether the member was removed and may stop.
         boolean ended;
         boolean isWriting;
+        AuthListener auth = AuthListener.NONE;
+        /// The format levels that the member has reported.
+        final List<Integer> levels = new ArrayList<>();
+        /// Takes effect at the next start.
+        Budgets budgets;
         /// Takes effect at the next start.
         ReplicaConfig.Features features = ReplicaConfig.Features.DEFAULT;
         /// Runs during the next sync.
@@ -215,11 +222,13 @@ final class TestCluster {
                 new ReplicaConfig.ReplicaTiming(TICK_MILLIS, ELECTION_TICKS, ticks -> ticks + timeouts.nextInt(ticks)), limits, runs,
                 Logger.SILENT, recording, history).with(node.features);
         node.recovered = recovered;
+        node.auth = AuthListener.NONE;
         node.replica = new Replica(config, recovered, bootstrap,
                 new Replica.ReplicaEnvironment(receiver -> new Wire(id, receiver),
                         task -> (delays.test(task) ? delayed : background).add(task), fatal::add, () -> readNanos(node),
                         probe,
-                        () -> node.ended = true, flightRecording));
+                        () -> node.ended = true, flightRecording, node.budgets),
+                new ReplicaListeners(StoreListener.NONE, List.of(), () -> node.auth, (before, _) -> before.close(), node.levels::add, () -> {}, null, Inspector.Reports.NONE));
         node.check = new StateCheck(node.replica.comparison(), (url, question) -> hashes(id, url, question));
         return node.replica;
     }

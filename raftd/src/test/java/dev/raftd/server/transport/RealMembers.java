@@ -18,6 +18,7 @@ import dev.raftd.server.membership.PeerProbe;
 import dev.raftd.server.replica.Bootstrap;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.ReplicaConfig;
+import dev.raftd.server.replica.ReplicaListeners;
 import dev.raftd.server.replica.ReplicaThreads;
 import dev.raftd.server.replica.SnapshotFiles;
 import dev.raftd.server.replica.Transport;
@@ -108,7 +109,7 @@ final class RealMembers implements AutoCloseable {
                     Logger.SILENT);
             Replica created = new Replica(config, stored, Bootstrap.founding(new TreeMap<>(urls)), new Replica.ReplicaEnvironment(
                     receiver -> transport(receiver, stored, knownPeers), task -> Thread.ofVirtual().start(task), failures::add,
-                    System::nanoTime, PeerProbe.NONE, () -> {}));
+                    System::nanoTime, PeerProbe.NONE, () -> {}), ReplicaListeners.NONE);
             replica = created;
             Objects.requireNonNull(transport).listen("127.0.0.1", port, null);
             threads = new ReplicaThreads(created, stored.log(), failures::add, 100);
