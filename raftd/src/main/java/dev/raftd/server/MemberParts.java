@@ -28,11 +28,12 @@ import dev.raftd.server.replica.Replica.FlightRecording;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.ReplicaListeners;
 import dev.raftd.server.replica.SnapshotFiles;
+import dev.raftd.server.replica.SnapshotPreload;
 import dev.raftd.server.restore.MemberArchive;
 import dev.raftd.server.restore.RevisionTimes;
 import dev.raftd.server.settings.MemberConfig;
-import dev.raftd.server.source.SourceDialer;
 import dev.raftd.server.startup.MemberFiles;
+import dev.raftd.server.startup.RealHost;
 import dev.raftd.server.startup.RecoveryAdvisor;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.tls.MemberTls;
@@ -79,22 +80,24 @@ final class MemberParts {
     /// @param onLevel   called in the background with a new format level
     record Outputs(AuditLog audit, @Nullable RecordingWriter recordings, FatalHandler exit, Runnable onRemoved, IntConsumer onLevel) {}
 
-    MemberParts(ComponentConfigs configs, MemberFiles files, Bootstrap bootstrap, MemberTls tls, PeerDialer dialer, SourceDialer source, Outputs outputs) {
+    MemberParts(ComponentConfigs configs, MemberFiles files, SnapshotPreload preload, Bootstrap bootstrap, RealHost host, Outputs outputs) {
         this.configs = configs;
         this.outputs = outputs;
         MemberConfig config = configs.config();
         MemoryPlan plan = configs.plan();
+        PeerDialer dialer = host.dialer;
         Budgets budgets = new Budgets(plan);
         Watches watches = watches(plan, budgets);
         CommitHistory commits = new CommitHistory(files.recovered().log()::firstIndex);
         FlightRecording recording = new FlightRecording(config.recording().events(), plan.bytes(MemoryPlan.Share.RECORDING),
                 outputs.recordings);
-        Replica.ReplicaEnvironment environment = new Replica.ReplicaEnvironment(receiver -> createTransport(receiver, files, dialer), background,
+        Replica.ReplicaEnvironment environment = new Replica.ReplicaEnvironment(receiver -> createTransport(receiver, files, dialer),
+                background,
                 outputs.exit, System::nanoTime, new UrlProbe(dialer), outputs.onRemoved, recording, budgets);
-        replica = new Replica(configs.replica(), files.recovered(), bootstrap, environment, listeners(watches, commits, tls), files.preload());
-        files.preload().close();
+        replica = new Replica(configs.replica(), files.recovered(), bootstrap, environment, listeners(watches, commits, host.tls), preload);
+        preload.close();
 
-        copy = new CopyDriver(configs.copy(), new FollowingReplica(replica, CompletableFuture::join), source, tasks, tasks::wake);
+        copy = new CopyDriver(configs.copy(), new FollowingReplica(replica, CompletableFuture::join), host.source, tasks, tasks::wake);
         http = configs.http();
         gate = new Gate(http, config.limits().requests(), new Gate.Security(config.security().auth(), outputs.audit), replica.requests(),
                 watches, dialer, budgets, copy);
@@ -103,7 +106,8 @@ final class MemberParts {
         archived = new ArchivedReplica(configs.clusterId(), replica, files.recovered(), files.knownPeers(), CompletableFuture::join);
         archiver = config.backup() == null
                 ? null
-                : new Archiver(config.backup(), archived, commits, new Archiver.Environment(InstantSource.system(), tasks::now, new SecureRandom()::nextLong));
+                : new Archiver(config.backup(), archived, commits,
+                        new Archiver.Environment(InstantSource.system(), tasks::now, new SecureRandom()::nextLong));
         advisor = new RecoveryAdvisor(config, dialer);
     }
 
@@ -152,7 +156,8 @@ final class MemberParts {
                         MemberArchive.LAG_MAX);
         List<Route> routes = new ArrayList<>(etcd.routes());
         routes.addAll(ArchiveEndpoint.routes(gate, archive, times));
-        routes.add(RecoveryEndpoint.route(() -> advisor.advice(peerView(replica), archiver == null ? List.of() : archiver.status().lost())));
+        routes.add(
+                RecoveryEndpoint.route(() -> advisor.advice(peerView(replica), archiver == null ? List.of() : archiver.status().lost())));
         ClientServer clients = ClientPort.create(http, gate, etcd.methods(), etcd.jsonPaths(), routes, registry);
         transport().serve(clients);
 

@@ -44,7 +44,8 @@ final class RecordedStartsIT {
     private static Map<String, String> table() throws Exception {
         Map<String, String> results = new LinkedHashMap<>();
         for (String block : Files.readString(Path.of(RecordedStartsIT.class.getResource("/start/table.txt").toURI())).split("\n\n", -1)) {
-            String result = block.lines().filter(line -> line.startsWith("> ")).map(line -> line.substring(2)).collect(Collectors.joining("\n"));
+            String result = block.lines().filter(line -> line.startsWith("> ")).map(line -> line.substring(2))
+                    .collect(Collectors.joining("\n"));
             block.lines().filter(line -> !line.matches("[>#].*")).forEach(row -> results.put(row, result));
         }
         return results;

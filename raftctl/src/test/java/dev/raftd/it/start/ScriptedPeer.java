@@ -56,7 +56,8 @@ final class ScriptedPeer implements AutoCloseable {
                 Object body = respond(target, head);
                 if (body != null && !answer.equals("silent")) {
                     String json = ApiJson.lenient().writeValueAsString(body);
-                    connection.write(StandardCharsets.UTF_8.encode("HTTP/1.1 200 OK\r\nContent-Length: " + json.length() + "\r\n\r\n" + json));
+                    connection.write(
+                            StandardCharsets.UTF_8.encode("HTTP/1.1 200 OK\r\nContent-Length: " + json.length() + "\r\n\r\n" + json));
                 }
             } catch (IOException | UncheckedIOException e) {
                 // the member was killed during its request
@@ -75,7 +76,8 @@ final class ScriptedPeer implements AutoCloseable {
                 surveys.incrementAndGet();
                 return isWaiting
                         ? new PeerState(PeerState.Phase.valueOf(answer.toUpperCase(Locale.ROOT)), cluster, List.of(), null, 0)
-                        : new PeerState(PeerState.Phase.RUNNING, cluster, members(), answer.equals("twin") ? new Incarnation(5, 1, 5) : null,
+                        : new PeerState(PeerState.Phase.RUNNING, cluster, members(),
+                                answer.equals("twin") ? new Incarnation(5, 1, 5) : null,
                                 answer.equals("ahead") ? 1_000 : 0, answer.equals("removed"));
             }
             case "POST /raft/v1/repair" -> {

@@ -28,7 +28,8 @@ final class StartScene implements AutoCloseable {
     private static final String SMALL = " --segment-size=64KiB --reserve-size=0 --unsafe-no-fsync";
     private static final Pattern READY = Pattern.compile("raftd (\\d+) ready: cluster (\\w+)");
     private static final Pattern WAIT = Pattern.compile("self-repair: (\\w+: )?the data directory of \\S+ (is [^\"\\n]*)");
-    private static final Pattern WARNING = Pattern.compile("(the settings list|--follow has no|data/member contains data of etcd|created a new cl)[^\"\\n]*");
+    private static final Pattern WARNING = Pattern
+            .compile("(the settings list|--follow has no|data/member contains data of etcd|created a new cl)[^\"\\n]*");
     /// A wait counts as the result once it has lasted for this many rounds.
     private static final int ROUNDS = 3;
 
@@ -50,7 +51,8 @@ final class StartScene implements AutoCloseable {
 
         String options(String names) {
             return (byName ? "--name=b --initial-cluster=" : "--id=2 --peers=")
-                    + Stream.of(names.split("")).map(name -> (byName ? name : of(name)) + "=unix://" + name).collect(Collectors.joining(","));
+                    + Stream.of(names.split("")).map(name -> (byName ? name : of(name)) + "=unix://" + name)
+                            .collect(Collectors.joining(","));
         }
     }
 
@@ -85,7 +87,8 @@ final class StartScene implements AutoCloseable {
                 + (a.notices.isEmpty() ? "" : " [notice of " + String.join(", ", a.notices) + "]");
         return result.replace(home + "/", "").replace(root + "/", "").replace(url(0), "SOURCE").replace(url(1), "DEAD")
                 .replace(Identity.hex(ids.cluster()), "LISTED").replace(Identity.hex(ScriptedPeer.OTHER_CLUSTER), "OTHER")
-                .replaceAll(new Ids(true).of("b") + "|" + Long.toHexString(new Ids(true).of("b")), "B").replaceAll("\\b[0-9a-f]{16}\\b", "OWN");
+                .replaceAll(new Ids(true).of("b") + "|" + Long.toHexString(new Ids(true).of("b")), "B")
+                .replaceAll("\\b[0-9a-f]{16}\\b", "OWN");
     }
 
     private static String identity(Path home) throws IOException {
@@ -148,8 +151,9 @@ final class StartScene implements AutoCloseable {
             case "founder" -> runUntil(home, command(start + "three", ids), "serving client traffic", ":");
             case "single" -> runUntil(home, command(start + "alone", ids), "ready to serve", ":");
             case "copy" -> runUntil(home, command(start + "alone --follow=SOURCE", ids), "ready to serve", ":");
-            case "promoted" -> runUntil(home, command(start + "alone --follow=DEAD", ids).replace("unix://client", url(2)), "ready to serve",
-                    "raftctl --endpoints=" + url(2) + " follow promote --yes");
+            case "promoted" ->
+                runUntil(home, command(start + "alone --follow=DEAD", ids).replace("unix://client", url(2)), "ready to serve",
+                        "raftctl --endpoints=" + url(2) + " follow promote --yes");
             default -> shell(home, switch (step) {
                 case "missing" -> ":";
                 case "empty" -> "mkdir data";
@@ -183,7 +187,8 @@ final class StartScene implements AutoCloseable {
     }
 
     private static void shell(Path home, String script) throws Exception {
-        Dist.Result result = Dist.run("", List.of("sh", "-ec", "cd \"$0\"; PATH=$1/bin:$PATH; " + script, home.toString(), Dist.HOME.toString()));
+        Dist.Result result = Dist.run("",
+                List.of("sh", "-ec", "cd \"$0\"; PATH=$1/bin:$PATH; " + script, home.toString(), Dist.HOME.toString()));
         assertThat(result.status()).as("%s: %s", script, result).isZero();
     }
 

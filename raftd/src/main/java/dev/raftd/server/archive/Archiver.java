@@ -273,7 +273,9 @@ public final class Archiver {
             sinceMillis = Math.min(sinceMillis, now - silentMillis);
         }
         return new BackupStatus(location, true, safe.index(), safe.revision(), lagEntries, Math.max(0, now - sinceMillis), problem(current),
-                checkedTerm != term && !isStuck, writing.cause() instanceof ArchiveException e && e.fault() == ArchiveException.ArchiveFault.OTHER_CLUSTER, current == null ? null : current.claim().proof().timeline().label(),
+                checkedTerm != term && !isStuck,
+                writing.cause() instanceof ArchiveException e && e.fault() == ArchiveException.ArchiveFault.OTHER_CLUSTER,
+                current == null ? null : current.claim().proof().timeline().label(),
                 Objects.equals(replacesFiles, true) ? REPLACES_FILES : null, lost(timelines.uncommittedLosses()));
     }
 

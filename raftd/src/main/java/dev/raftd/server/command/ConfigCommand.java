@@ -10,8 +10,12 @@ import dev.raftd.server.settings.EffectiveSetting;
 import dev.raftd.server.settings.LogOutputs;
 import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.settings.Sources;
+import dev.raftd.server.startup.ListenAddresses;
+import dev.raftd.server.storage.RealDisk;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -69,7 +73,7 @@ final class ConfigCommand {
                 var _ = LogOutputs.of(sources);
                 MemberConfig config = command.config();
                 settings = EffectiveSetting.all(sources, config);
-                StartChecks.dryRun(config).forEach(sources::warn);
+                dryRun(config).forEach(sources::warn);
             } finally {
                 // a misspelled variable may be the cause of the error
                 sources.warnings().forEach(warning -> spec.commandLine().getErr().println("raftd: warning: " + printable(warning)));
@@ -117,5 +121,26 @@ final class ConfigCommand {
         public Integer call() throws Exception {
             return check.report(this);
         }
+    }
+
+    /// The checks that change no file and need no port. Throws for the first error, and returns the warnings.
+    private static List<String> dryRun(MemberConfig config) throws UsageException {
+        new ListenAddresses(config, config.security().openTls()).requireCertificates();
+        var _ = config.openSourceTls();
+        Path data = config.storage().dataDir();
+        if (RealDisk.exists(data) && !RealDisk.isDirectory(data)) {
+            throw new UsageException("--data-dir: " + data + " is not a directory; use the path of a directory");
+        }
+        List<String> warnings = new ArrayList<>();
+        if (!RealDisk.exists(data.resolve("identity"))) {
+            config.cluster().requireSelfInPeers();
+            if (!config.follow().urls().isEmpty()) {
+                config.cluster().requireSoleImporter();
+            } else if (config.cluster().peers().isEmpty() && config.cluster().join().isEmpty()) {
+                warnings.add("found no member's data in " + data + "; a first start needs --peers or --join");
+            }
+        }
+        warnings.addAll(config.machineWarnings());
+        return warnings;
     }
 }

@@ -1,9 +1,10 @@
 package dev.raftd.server.command;
 
 import dev.raftd.ByteSizes;
+import dev.raftd.server.recovery.EtcdDataDir;
 import dev.raftd.server.recovery.EtcdWal;
-import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
+import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.repair.CopyStatus;
 import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.storage.DataDir;

@@ -4,6 +4,7 @@ import dev.raftd.raft.Describe;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.server.kv.CommandText;
 import dev.raftd.server.process.ExitStatus;
+import dev.raftd.server.recovery.EtcdDataDir;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.storage.LogInspection;
 import dev.raftd.server.storage.RealDisk;

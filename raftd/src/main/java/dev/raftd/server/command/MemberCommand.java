@@ -8,14 +8,14 @@ import static dev.raftd.server.settings.SettingTable.WAL_DIR;
 
 import dev.raftd.server.Raftd;
 import dev.raftd.server.memory.MemoryPlan;
+import dev.raftd.server.net.ReadPool;
 import dev.raftd.server.process.BuildVersion;
-import dev.raftd.server.process.UnavailableException;
 import dev.raftd.server.process.UsageException;
-import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.settings.Dialect;
 import dev.raftd.server.settings.LogOutputs;
 import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.settings.Sources;
+import dev.raftd.server.startup.RealHost;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -36,9 +36,8 @@ abstract class MemberCommand extends SettingsCommand {
         EtcdLog.configure(sources.get(LOG_FORMAT), sources.get(LOG_LEVEL), LogOutputs.of(sources));
         Logger log = LoggerFactory.getLogger(getClass());
         Consumer<String> announce = logStarted(log);
-        MemberConfig given = given();
-        MemberConfig config = Raftd.beforeStart(given, () -> prepare(given));
-        return Raftd.run(config, announce.andThen(_ -> log.info("version {}, heap {} MiB, arguments: {}", BuildVersion.NUMBER,
+        ReadPool.reserveCarriers();
+        return Raftd.run(host(), announce.andThen(_ -> log.info("version {}, heap {} MiB, arguments: {}", BuildVersion.NUMBER,
                 MemoryPlan.processHeapBytes() >> 20, sources.summary())));
     }
 
@@ -51,20 +50,8 @@ abstract class MemberCommand extends SettingsCommand {
         }
     }
 
-    /// Returns the configuration after checking the data directory against it, and implements `--force-new-cluster`.
-    final MemberConfig prepare(MemberConfig given) throws UsageException, UnavailableException, RecoveryException {
-        if (given.cluster().named() != null && sources().find(DATA_DIR) == null) {
-            StartChecks.requireNotMisplaced(given.storage().dataDir());
-        }
-        StartChecks.prepare(given, sources().find(WAL_DIR));
-        MemberConfig config = OwnId.storedOrAssigned(given);
-        if (sources().get(FORCE_NEW_CLUSTER)) {
-            // An invalid setting must fail before the cluster is replaced. The member keeps its id, so the configuration stays valid.
-            var _ = StartChecks.dryRun(config);
-            StartChecks.forceNewCluster(config);
-        } else {
-            StartChecks.requireFounders(config);
-        }
-        return config;
+    final RealHost host() throws UsageException {
+        return new RealHost(given(),
+                new RealHost.Options(sources().get(FORCE_NEW_CLUSTER), sources().find(DATA_DIR) == null, sources().find(WAL_DIR)));
     }
 }

@@ -1,17 +1,15 @@
 package dev.raftd.server.command;
 
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.recovery.EtcdDataDir;
 import dev.raftd.server.recovery.Founders;
 import dev.raftd.server.recovery.FoundersOrigin;
 import dev.raftd.server.recovery.RecoveryException;
-import dev.raftd.server.recovery.TargetDirectory;
 import dev.raftd.server.recovery.TargetDirectory.RevisionBump;
+import dev.raftd.server.recovery.TargetDirectory;
 import dev.raftd.server.storage.DataDirRewrite;
 import dev.raftd.server.storage.RealDisk;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -51,7 +49,7 @@ final class NewClusterOptions {
             throw RecoveryException.exists("--data-dir: " + path + " is not a directory; use a new path or an empty directory");
         }
         return new TargetDirectory(path.toString(), () -> RealDisk.open(path), founders,
-                new RevisionBump(revisions, markCompacted == null ? revisions > 0 : markCompacted), now());
+                new RevisionBump(revisions, markCompacted == null ? revisions > 0 : markCompacted), TargetDirectory.now());
     }
 
     private static void requireUnused(Path path, List<Path> sources, EtcdDataDir.RestoreOptions cluster) throws RecoveryException {
@@ -78,15 +76,5 @@ final class NewClusterOptions {
                         .exists("--data-dir: " + path + " is not empty: it contains '" + name + "'; use a new path or an empty directory");
             }
         }
-    }
-
-    /// The current time, for a report.
-    static String now() {
-        return Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-    }
-
-    /// A random, non-zero id. A fresh id ensures that the new cluster rejects members of other clusters.
-    static long newClusterId() {
-        return new SecureRandom().longs().filter(n -> n != 0).findFirst().orElseThrow();
     }
 }

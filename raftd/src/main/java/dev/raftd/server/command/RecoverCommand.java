@@ -7,6 +7,7 @@ import dev.raftd.server.process.ResourceStack;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.ArchiveComparison;
 import dev.raftd.server.recovery.ClusterRecovery;
+import dev.raftd.server.recovery.EtcdDataDir;
 import dev.raftd.server.recovery.Findings;
 import dev.raftd.server.recovery.FindingsText;
 import dev.raftd.server.recovery.Founders;
@@ -17,9 +18,9 @@ import dev.raftd.server.recovery.SurvivorInspection;
 import dev.raftd.server.recovery.TargetDirectory;
 import dev.raftd.server.repair.CopyStatus.Confirmed;
 import dev.raftd.server.repair.KeptCopies;
-import dev.raftd.server.repair.SelfRepair;
 import dev.raftd.server.settings.MemberDefaults;
 import dev.raftd.server.settings.OptionValues;
+import dev.raftd.server.startup.SelfRepair;
 import dev.raftd.server.storage.DataDirRewrite;
 import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.storage.StorageException;
@@ -75,7 +76,7 @@ final class RecoverCommand {
                 Survivor best = survivors.stream().filter(s -> s.identity().memberId() == bestId).findFirst().orElse(null);
                 ArchiveComparison comparison = archive.compare(best, false);
                 found = found.withNext(
-                        (comparison == null ? "" : comparison.text() + "; ") + ComparedArchive.next(comparison, found.next()));
+                        (comparison == null ? "" : comparison.text() + "; ") + ArchiveComparison.next(comparison, found.next()));
             }
             print(found, output);
             return survivors.stream().allMatch(Survivor::isUsable) ? ExitStatus.OK : ExitStatus.FINDINGS;
@@ -133,7 +134,7 @@ final class RecoverCommand {
             List<String> dirs = new ArrayList<>(List.of(from));
             dirs.addAll(others == null ? List.of() : others);
             List<Survivor> survivors = open(opened, dirs);
-            Founders founders = selfRepair ? members.founders().withoutOthers(NewClusterOptions.newClusterId()) : members.founders();
+            Founders founders = selfRepair ? members.founders().withoutOthers(Founders.newClusterId()) : members.founders();
             TargetDirectory target = newCluster.target(OptionValues.path("--data-dir", dataDir), founders,
                     survivors.stream().map(s -> RealDisk.resolve(Path.of(s.directory()))).toList(), EtcdDataDir.RestoreOptions.UNKNOWN);
             ClusterRecovery.Consent consent = new ClusterRecovery.Consent(committedOnly, acceptLosingWrites, acceptTwoClusters);

@@ -4,9 +4,10 @@ import dev.raftd.server.archive.ArchiveTarget;
 import dev.raftd.server.archive.TimelineTree;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.UsageException;
-import dev.raftd.server.recovery.BackupRestore;
 import dev.raftd.server.recovery.BackupRestore.EtcdChecks;
 import dev.raftd.server.recovery.BackupRestore.HashPolicy;
+import dev.raftd.server.recovery.BackupRestore;
+import dev.raftd.server.recovery.EtcdDataDir;
 import dev.raftd.server.recovery.Founders;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.TargetDirectory;
@@ -21,13 +22,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine;
 
 /// `raftd restore`: creates a new cluster from a backup.
 @Command(name = "restore", mixinStandardHelpOptions = true, preprocessor = MemberDefaults.class, description = {
@@ -158,7 +159,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private Founders founders() throws UsageException {
-        return isSeed ? members.founders().asSeed(NewClusterOptions.newClusterId()) : members.founders();
+        return isSeed ? members.founders().asSeed(Founders.newClusterId()) : members.founders();
     }
 
     private Path directory() throws UsageException {

@@ -1,8 +1,9 @@
 package dev.raftd.server.command;
 
 import dev.raftd.server.process.UsageException;
-import dev.raftd.server.recovery.Founders;
+import dev.raftd.server.recovery.EtcdDataDir;
 import dev.raftd.server.recovery.Founders.Founder;
+import dev.raftd.server.recovery.Founders;
 import dev.raftd.server.settings.Address;
 import dev.raftd.server.settings.DerivedIds;
 import dev.raftd.server.settings.InitialCluster;
@@ -94,7 +95,7 @@ final class RestoredMembers {
         }
         Founder own = all.get(List.copyOf(initial.urls().keySet()).indexOf(self));
         all.sort(Comparator.comparingLong(Founder::id));
-        long random = NewClusterOptions.newClusterId();
+        long random = Founders.newClusterId();
         return new Founders(own, all, storeHash -> all.size() == 1 ? random : DerivedIds.restoredCluster(peers, token, storeHash));
     }
 }

@@ -1,10 +1,15 @@
 package dev.raftd.server.command;
 
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.settings.ClusterConfig;
 import dev.raftd.server.settings.Dialect;
 import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.settings.SettingTable;
 import dev.raftd.server.settings.Sources;
+import dev.raftd.server.storage.DataDir;
+import dev.raftd.server.storage.Disk;
+import dev.raftd.server.storage.Identity;
+import dev.raftd.server.storage.RealDisk;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -73,6 +78,16 @@ abstract class SettingsCommand implements Callable<Integer> {
 
     /// The validated configuration, with the id from the data directory for a member without `--id`. Contacts no member.
     final MemberConfig config() throws UsageException {
-        return OwnId.stored(MemberConfig.of(sources));
+        MemberConfig config = MemberConfig.of(sources);
+        ClusterConfig cluster = config.cluster();
+        if (cluster.named() == null) {
+            return config;
+        }
+        Disk disk = RealDisk.exists(config.storage().dataDir()) ? RealDisk.openReadOnly(config.storage().dataDir()) : null;
+        Identity stored = disk == null ? null : cluster.repair() == null ? DataDir.identityOf(disk) : DataDir.identityUnlessDamaged(disk);
+        if (stored == null || cluster.repair() != null) {
+            cluster.requireSelfInPeers();
+        }
+        return config.with(cluster.withStoredId(stored));
     }
 }

@@ -5,6 +5,7 @@ import dev.raftd.server.process.UsageException;
 import dev.raftd.server.settings.OptionValues;
 import dev.raftd.server.sim.BackupSimulation;
 import dev.raftd.server.sim.FollowSimulation;
+import dev.raftd.server.sim.LifeCycleSimulation;
 import dev.raftd.server.sim.RepairSimulation;
 import dev.raftd.server.sim.SeedRun;
 import dev.raftd.server.sim.Shrinker;
@@ -86,6 +87,9 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--switch", description = "Simulate the move of clients to a copy and its switch, with faults in every step.")
     private boolean switches;
 
+    @Option(names = "--life-cycle", description = "Simulate starts on lost, damaged and wrong volumes, with and without self-repair, a source and an archive.")
+    private boolean lifeCycle;
+
     @Spec
     private CommandSpec spec;
 
@@ -115,7 +119,7 @@ final class SimulateCommand implements Callable<Integer> {
             clearProgress();
             printSummary(first, summary);
             for (SimulationResult outcome : summary.violations()) {
-                if (selfRepair || backup || follow || switches) {
+                if (!scenario().isEmpty()) {
                     print(outcome.seed(), Objects.requireNonNull(outcome.violation()),
                             "raftd simulate " + scenario() + " --seed " + outcome.seed());
                 } else {
@@ -144,22 +148,30 @@ final class SimulateCommand implements Callable<Integer> {
         }
 
         private SimulationResult run(long next, SimOptions options) {
-            if (switches || follow) {
-                return switches ? SwitchSimulation.run(next) : FollowSimulation.run(next);
-            }
-            return backup ? BackupSimulation.run(next) : selfRepair ? RepairSimulation.run(next) : Simulation.run(next, options);
+            return switch (scenario()) {
+                case "--switch" -> SwitchSimulation.run(next);
+                case "--follow" -> FollowSimulation.run(next);
+                case "--backup" -> BackupSimulation.run(next);
+                case "--self-repair" -> RepairSimulation.run(next);
+                case "--life-cycle" -> LifeCycleSimulation.run(next);
+                default -> Simulation.run(next, options);
+            };
         }
 
+        /// Empty for the main scenario.
         private String scenario() {
             if (switches || follow) {
                 return switches ? "--switch" : "--follow";
             }
-            return backup ? "--backup" : "--self-repair";
+            if (backup || selfRepair) {
+                return backup ? "--backup" : "--self-repair";
+            }
+            return lifeCycle ? "--life-cycle" : "";
         }
 
         private SimOptions options() throws UsageException {
             for (String option : List.of("--members", "--clients", "--without", "--faults", "--trace", "--shrink")) {
-                if ((selfRepair || backup || follow || switches) && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                if (!scenario().isEmpty() && spec.commandLine().getParseResult().hasMatchedOption(option)) {
                     throw new UsageException(option + " cannot be used with " + scenario() + "; omit one of them");
                 }
             }

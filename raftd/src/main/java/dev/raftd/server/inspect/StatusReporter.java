@@ -32,7 +32,8 @@ final class StatusReporter {
     private final long startNanos;
     private final Inspector.Reports reports;
 
-    StatusReporter(StatusResponse.MemberIdentity self, Instruments instruments, LogReader log, LongSupplier nanoTime, Inspector.Reports reports) {
+    StatusReporter(StatusResponse.MemberIdentity self, Instruments instruments, LogReader log, LongSupplier nanoTime,
+            Inspector.Reports reports) {
         this.reports = reports;
         this.self = self;
         this.instruments = instruments;

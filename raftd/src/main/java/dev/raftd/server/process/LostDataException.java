@@ -2,8 +2,8 @@ package dev.raftd.server.process;
 
 import dev.raftd.MemberIds;
 import dev.raftd.api.MembersResponse;
-import dev.raftd.server.storage.Verdicts;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /// The member has lost votes or acknowledged entries. If it kept running, it could vote twice in a term, or elect a leader that lacks
 /// acknowledged entries.
@@ -35,9 +35,9 @@ public final class LostDataException extends Exception {
 
     /// Throws if an earlier process found the directory rolled back. The member that reported it may be down by now, and no member
     /// recognizes the copy after 64 further starts.
-    public static void throwIfRolledBack(long id, Verdicts verdicts) throws LostDataException {
-        if (verdicts.has(Verdicts.Kind.ROLLED_BACK)) {
-            throw new LostDataException("data_rolled_back", verdicts.describe(Verdicts.Kind.ROLLED_BACK) + "; " + replaceAdvice(id)
+    public static void throwIfRolledBack(long id, @Nullable String verdict) throws LostDataException {
+        if (verdict != null) {
+            throw new LostDataException("data_rolled_back", verdict + "; " + replaceAdvice(id)
                     + ". If all members have been rolled back to the same moment since then, delete that file instead");
         }
     }

@@ -83,7 +83,13 @@ public final class ProcessExit implements FatalHandler {
     /// @param store   runs before the report, and may block on the disk
     public void onHalt(Function<Throwable, ExitReason> explain, Consumer<Throwable> store) {
         reasons = explain;
-        beforeReport = store;
+        beforeReport = cause -> {
+            try {
+                store.accept(cause);
+            } catch (StorageException e) {
+                LOG.warn("self-repair: {}", e.getMessage());
+            }
+        };
     }
 
     /// Makes a halt for a rolled-back directory store that verdict. Use it instead of [#onHalt].

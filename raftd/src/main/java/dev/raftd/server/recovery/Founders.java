@@ -1,6 +1,7 @@
 package dev.raftd.server.recovery;
 
 import dev.raftd.server.storage.Identity;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
@@ -59,5 +60,10 @@ public record Founders(Founder self, List<Founder> all, LongUnaryOperator cluste
         }
         return text.lines().map(line -> line.split(" ", 2))
                 .map(words -> new Founder(Long.parseUnsignedLong(words[0]), "", words[1].equals(ANY_URL) ? null : words[1])).toList();
+    }
+
+    /// A random, non-zero id. A fresh id ensures that the new cluster rejects members of other clusters.
+    public static long newClusterId() {
+        return new SecureRandom().longs().filter(n -> n != 0).findFirst().orElseThrow();
     }
 }

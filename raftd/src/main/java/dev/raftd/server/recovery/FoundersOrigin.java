@@ -3,12 +3,12 @@ package dev.raftd.server.recovery;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.MemberInfo;
 import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Disk;
-import dev.raftd.server.storage.RealDisk;
+import dev.raftd.server.storage.StorageException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -42,10 +42,10 @@ public enum FoundersOrigin {
     }
 
     /// A missing or unreadable file gives the strictest check.
-    public static FoundersOrigin read(Path dir) {
+    public static FoundersOrigin read(Disk dir) {
         try {
-            return valueOf(new String(RealDisk.readSmallFile(dir.resolve(FILE)), StandardCharsets.UTF_8).strip());
-        } catch (IOException | IllegalArgumentException e) {
+            return valueOf(Objects.requireNonNullElse(DataDir.readNote(dir, FILE), CHOSEN.name()));
+        } catch (StorageException | IllegalArgumentException e) {
             return CHOSEN;
         }
     }

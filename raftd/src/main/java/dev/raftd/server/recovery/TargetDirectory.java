@@ -7,6 +7,8 @@ import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.Identity;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -83,5 +85,10 @@ public record TargetDirectory(String path, DirectoryOpener opener, Founders foun
         return start + (name.isEmpty()
                 ? "; then add members with 'raftctl members add ID=URL', using new ids, and start them with --join " + self.peerUrl()
                 : "; add your other flags, such as the client URLs; then add members with 'etcdctl member add'");
+    }
+
+    /// The current time, for a report.
+    public static String now() {
+        return Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     }
 }

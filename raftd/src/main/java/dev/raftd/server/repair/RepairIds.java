@@ -29,7 +29,7 @@ public final class RepairIds {
     }
 
     /// Whether `id` was given to the member at this URL after it had `formerId`.
-    static boolean succeeds(String peerUrl, long id, long formerId) {
+    public static boolean succeeds(String peerUrl, long id, long formerId) {
         return isFor(peerUrl, id) && (!isFor(peerUrl, formerId) || id > formerId);
     }
 }

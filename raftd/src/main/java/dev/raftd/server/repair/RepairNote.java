@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 /// @param formerId  the member's id before the repair, 0 if it is unknown
 /// @param offeredId the id that the leader has offered, 0 for none
 /// @param copy      number of the subdirectory for the old data, 0 for none
-record RepairNote(NoteStage stage, long clusterId, long formerId, long offeredId, int copy) {
+public record RepairNote(NoteStage stage, long clusterId, long formerId, long offeredId, int copy) {
     private static final Pattern TEXT = Pattern.compile("(raftd self-repair, format 1\nstage ([a-z_]+)\ncluster ([0-9a-f]{1,16})\n"
             + "former (\\d{1,20})\noffered (\\d{1,20})\ncopy (\\d)\n)checksum ([0-9a-f]{1,8})");
 
     /// The names are stored.
-    enum NoteStage {
+    public enum NoteStage {
         /// All members were empty.
         FOUNDING,
         /// The directory has no data, but a cluster exists.
@@ -31,16 +31,16 @@ record RepairNote(NoteStage stage, long clusterId, long formerId, long offeredId
         SETTING_ASIDE
     }
 
-    RepairNote(NoteStage stage, long clusterId, long formerId) {
+    public RepairNote(NoteStage stage, long clusterId, long formerId) {
         this(stage, clusterId, formerId, 0, 0);
     }
 
     /// Whether the directory contains data of an earlier run.
-    boolean hasData() {
+    public boolean hasData() {
         return stage != NoteStage.FOUNDING && stage != NoteStage.EMPTIED;
     }
 
-    String encode() {
+    public String encode() {
         String text = "raftd self-repair, format 1\nstage " + stage.name().toLowerCase(Locale.ROOT) + "\ncluster "
                 + Long.toHexString(clusterId) + "\nformer " + Long.toUnsignedString(formerId) + "\noffered "
                 + Long.toUnsignedString(offeredId) + "\ncopy " + copy + "\n";
@@ -48,7 +48,7 @@ record RepairNote(NoteStage stage, long clusterId, long formerId, long offeredId
     }
 
     /// Returns null if the text is damaged.
-    static @Nullable RepairNote decode(String text) {
+    public static @Nullable RepairNote decode(String text) {
         Matcher fields = TEXT.matcher(text.strip());
         if (!fields.matches() || !fields.group(7).equals(checksum(fields.group(1)))) {
             return null;

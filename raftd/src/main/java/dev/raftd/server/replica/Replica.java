@@ -119,7 +119,8 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     private final CompletableFuture<Void> recovered = new CompletableFuture<>();
 
     /// Continues from the stored state. If nothing was ever stored, starts as `bootstrap` specifies.
-    public Replica(ReplicaConfig config, Recovery.Recovered stored, Bootstrap bootstrap, ReplicaEnvironment environment, ReplicaListeners listeners) {
+    public Replica(ReplicaConfig config, Recovery.Recovered stored, Bootstrap bootstrap, ReplicaEnvironment environment,
+            ReplicaListeners listeners) {
         this(config, stored, bootstrap, environment, listeners, StartingStore.Preloaded.NONE);
     }
 

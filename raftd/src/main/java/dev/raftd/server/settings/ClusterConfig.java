@@ -5,6 +5,7 @@ import static dev.raftd.server.settings.SettingTable.*;
 
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.MemberLaunch;
+import dev.raftd.server.storage.Identity;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -142,5 +143,35 @@ public record ClusterConfig(long id, String name, SortedMap<Long, Address> peers
         }
         check(peers.isEmpty() || peers.containsKey(id),
                 "--id: " + id + " is not in --peers " + peers.keySet() + "; --peers must list every member, including this one");
+    }
+
+    /// Without `--self-repair`, nothing would keep each listed member from importing its own copy. Only the first start needs this.
+    public void requireSoleImporter() throws UsageException {
+        check(repair != null || peers.size() <= 1, "--follow: one member imports the source, but " + peers.size()
+                + " are listed; add --self-repair on all of them, or list only this member, and add the others with 'raftctl members add'");
+    }
+
+    /// The peer URLs in the settings.
+    public Stream<Address> addresses() {
+        return Stream.concat(join.stream(),
+                named == null
+                        ? peers.values().stream()
+                        : Stream.concat(named.initial.urls().values().stream(), Stream.ofNullable(named.advertised)))
+                .distinct();
+    }
+
+    /// A copy with another id and other members.
+    public ClusterConfig withMember(long newId, SortedMap<Long, Address> newPeers, List<Address> newJoin) {
+        return new ClusterConfig(newId, name, newPeers, newJoin, named, repair, launch);
+    }
+
+    /// For a member without `--id`: a copy with the id from its data directory, if that has one.
+    public ClusterConfig withStoredId(@Nullable Identity stored) throws UsageException {
+        if (stored == null) {
+            check(repair != null || !peers.isEmpty() || !join.isEmpty(),
+                    "--initial-cluster: contains no other member; list the members of the cluster to join");
+            return this;
+        }
+        return withMember(stored.memberId(), stored.memberId() == id || repair != null ? peers : Collections.emptySortedMap(), join);
     }
 }

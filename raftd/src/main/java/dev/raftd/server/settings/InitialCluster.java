@@ -61,13 +61,18 @@ public record InitialCluster(Map<String, Address> urls, String token, boolean is
         return first;
     }
 
-    /// Returns this member's URL, after checking that it is listed with the URL that it advertises.
-    public Address requireOwnUrl(String name, @Nullable Address advertised) throws UsageException {
+    public Address listedUrl(String name) throws UsageException {
         Address ownUrl = urls.get(name);
         if (ownUrl == null) {
             throw new UsageException(
                     "--initial-cluster: this member's name '" + name + "' is missing; list all members, or correct --name");
         }
+        return ownUrl;
+    }
+
+    /// Returns this member's URL, after checking that it is listed with the URL that it advertises.
+    public Address requireOwnUrl(String name, @Nullable Address advertised) throws UsageException {
+        Address ownUrl = listedUrl(name);
         if (advertised != null && !ownUrl.isSameAs(advertised)) {
             throw new UsageException(
                     ADVERTISE + ": " + advertised.url() + " differs from " + ownUrl.url() + ", the URL of '" + name

@@ -24,7 +24,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -140,19 +139,6 @@ public record MemberConfig(ClusterConfig cluster, ListenerConfig listeners, Timi
         return cluster.name();
     }
 
-    /// Whether an empty data directory starts a new copy, instead of joining one.
-    public boolean foundsCopy() {
-        return !follow.urls().isEmpty() && cluster.join().isEmpty();
-    }
-
-    /// Without `--self-repair`, nothing would keep each listed member from importing its own copy. Only the first start needs this.
-    public void requireSoleFounder() throws UsageException {
-        cluster.requireSelfInPeers();
-        check(!foundsCopy() || cluster.repair() != null || cluster.peers().size() <= 1, "--follow: one member imports the source, but "
-                + cluster.peers().size() + " are listed; add --self-repair on all of them, or list only this member, and add the others "
-                + "with 'raftctl members add'");
-    }
-
     /// Reads the keys and certificates for the source, and checks its password file.
     public PortTls openSourceTls() throws UsageException {
         try {
@@ -165,10 +151,8 @@ public record MemberConfig(ClusterConfig cluster, ListenerConfig listeners, Timi
         }
     }
 
-    /// A copy with another id and other members.
-    public MemberConfig withMember(long id, SortedMap<Long, Address> peers, List<Address> join) {
-        return new MemberConfig(new ClusterConfig(id, name(), peers, join, cluster.named(), cluster.repair(), cluster.launch()), listeners,
-                timing, storage, limits, security, backup, follow, recording, process);
+    public MemberConfig with(ClusterConfig other) {
+        return new MemberConfig(other, listeners, timing, storage, limits, security, backup, follow, recording, process);
     }
 
     /// How this member divides the heap of the current process.

@@ -18,7 +18,7 @@ import dev.raftd.server.recovery.Founders.Founder;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.SingleMemberCluster;
 import dev.raftd.server.recovery.TargetDirectory;
-import dev.raftd.server.repair.SelfRepair;
+import dev.raftd.server.startup.SelfRepair;
 import dev.raftd.server.restore.ArchiveReader;
 import dev.raftd.server.restore.ArchiveRestore;
 import dev.raftd.server.restore.RestoreTarget;
@@ -147,7 +147,7 @@ public final class BackupSimulation {
         backup.fault = SimTarget.TargetFault.NONE;
         world.levelMax = FormatLevel.NEWEST;
         SimTarget target = new SimTarget(world, backup.files, () -> backup.fault, this::pass);
-        List<Founder> founders = world.founders().entrySet().stream().map(e -> new Founder(e.getKey(), "", e.getValue())).toList();
+        List<Founder> founders = world.machines.stream().map(machine -> new Founder(machine.id, "", machine.url)).toList();
         try {
             ArchiveReport report = ArchiveReader.open(target, BackupRules.SCRATCH, _ -> {}).list();
             RestoreTarget moment = report.faults().isEmpty()
@@ -202,7 +202,7 @@ public final class BackupSimulation {
         endFaults();
         pass(SECOND);
         List<String> names = List.copyOf(backup.files.keySet());
-        world.beginHistory(world.machines.size());
+        world.beginHistory(RepairWorld.foundedBy(world.machines.size()));
         world.machines.forEach(machine -> machine.disk().replace(SelfRepair.OVERRIDE_FILE, new byte[0]));
         await("RECOVERY", world::isWhole);
         for (int i = 0; i < 5; i++) {

@@ -34,7 +34,6 @@ final class CopyScene {
         this.world = world;
         copy = new SimCopy(world);
         world.copy = copy;
-        world.machines.forEach(machine -> machine.plan = machine.plan.following());
         source = copy.source;
         random = world.random.fork("episodes");
     }
@@ -149,7 +148,7 @@ final class CopyScene {
         if (source.histories.size() == 1 && status.followsSource() && copied < source.history().revision()) {
             long realMillis = (world.events.nowNanos() - source.history().moment(copied + 1).nanos()) / RunParameters.MILLIS;
             check(status.lagMillis() >= realMillis - NOTICE_MILLIS, "TRUE_LAG",
-                    "the lag is " + realMillis + " ms, but " + leader.machine.plan.name() + " reports " + status.lagMillis());
+                    "the lag is " + realMillis + " ms, but " + leader.machine.name + " reports " + status.lagMillis());
         }
     }
 
@@ -159,7 +158,7 @@ final class CopyScene {
             if (world.events.nowNanos() >= endNanos) {
                 throw new RepairWorld.BrokenInvariant(invariant,
                         "the faults have ended, and the source is at revision " + source.history().revision() + ", but:"
-                                + world.machines.stream().map(machine -> "\n" + machine.plan.name() + " " + describe(machine.member()))
+                                + world.machines.stream().map(machine -> "\n" + machine.name + " " + describe(machine.member()))
                                         .collect(Collectors.joining()));
             }
             world.outwaitRepairLimit();

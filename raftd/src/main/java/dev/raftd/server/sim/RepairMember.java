@@ -8,16 +8,14 @@ import dev.raftd.raftpb.MessageType;
 import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.archive.CommitHistory;
 import dev.raftd.server.follow.CopyDriver;
-import dev.raftd.server.incarnation.Incarnation;
-import dev.raftd.server.incarnation.IncarnationHistory;
 import dev.raftd.server.incarnation.KnownPeers.HandshakeVerdict;
 import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.membership.PeerProbe;
+import dev.raftd.server.process.LostDataException;
 import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairRequest;
-import dev.raftd.server.repair.SelfRepair;
 import dev.raftd.server.replica.ArchivedReplica;
 import dev.raftd.server.replica.Bootstrap;
 import dev.raftd.server.replica.Replica;
@@ -27,14 +25,14 @@ import dev.raftd.server.replica.ReplicaTurns;
 import dev.raftd.server.replica.SnapshotFiles;
 import dev.raftd.server.replica.StoreListener;
 import dev.raftd.server.replica.Transport;
+import dev.raftd.server.startup.MemberFiles;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.Recovery;
-import dev.raftd.server.storage.SmallFile;
-import dev.raftd.server.storage.StartRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,8 +53,10 @@ final class RepairMember implements Transport {
     private final int levelMax;
     private final KnownPeers known;
     private final SnapshotFiles snapshots;
-    private final SimBackup.@Nullable MemberBackup backup;
-    private final @Nullable CopyDriver driver;
+    private final MemberFiles files;
+    private final CommitHistory commits;
+    private SimBackup.@Nullable MemberBackup backup;
+    private @Nullable CopyDriver driver;
     private final Map<Long, Long> heardNanos = new TreeMap<>();
     private Map<Long, String> peerUrls = Map.of();
     /// The senders that this member has accepted, whether it knows them or not.
@@ -69,29 +69,31 @@ final class RepairMember implements Transport {
         id = dir.identity().memberId();
         clusterId = dir.identity().clusterId();
         snapshots = new SnapshotFiles(recovered.snapshots());
-        StartRecord start = dir.start(world.random.nextLong(), world.random.nextLong());
-        SmallFile peers = dir.peers(KnownPeers.BYTES_MAX);
-        known = new KnownPeers(
-                new IncarnationHistory(new Incarnation(start.directoryId(), start.startCount(), start.startId()), start.previous()),
-                peers.content(), peers::replace);
-        StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(id, machine.plan.name(), Identity.hex(clusterId), "sim",
-                new StatusResponse.Urls(machine.plan.peerUrl(), "http://client-" + machine.plan.name()), "memory");
+        files = MemberFiles.start(dir, recovered, world.random::nextLong);
+        known = files.knownPeers();
+        StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(id, machine.name, Identity.hex(clusterId), "sim",
+                new StatusResponse.Urls(machine.url, "http://client-" + machine.name), "memory");
         ReplicaConfig.ReplicaTiming timing = new ReplicaConfig.ReplicaTiming(RepairWorld.TICK_MILLIS, RepairWorld.ELECTION_TICKS,
                 ticks -> ticks + world.random.below(ticks), world::wallClock);
         levelMax = world.levelMax;
         ReplicaConfig config = new ReplicaConfig(self, timing, world.limits, world.random.nextLong(), Logger.SILENT)
                 .with(new ReplicaConfig.Features(levelMax, ReplicaConfig.Features.DEFAULT.leaseCheckpointMillis()));
-        CommitHistory commits = new CommitHistory(recovered.log()::firstIndex);
+        commits = new CommitHistory(recovered.log()::firstIndex);
         ReplicaListeners listeners = new ReplicaListeners(StoreListener.NONE,
                 world.backup == null ? List.of() : List.of(ArchivedReplica.recording(commits)),
                 new ReplicaListeners.Forwarding(() -> driver().forwarder(), this::forward));
         replica = new Replica(config, recovered, bootstrap,
                 new Replica.ReplicaEnvironment(_ -> this, task -> machine.after(RunParameters.MILLIS, task), RepairMember::fail,
-                        world.events::nowNanos, PeerProbe.NONE, () -> machine.after(0, () -> stopAfterRemoval(dir))), listeners);
-        backup = world.backup == null ? null : world.backup.start(this, clusterId, recovered, known, commits);
-        driver = world.copy == null ? null : world.copy.start(this);
+                        world.events::nowNanos, PeerProbe.NONE, () -> machine.after(0, () -> stopAfterRemoval(dir))),
+                listeners);
         turns = new ReplicaTurns(replica);
         traced = replica.view();
+    }
+
+    /// Starts the threads.
+    void run() {
+        backup = world.backup == null ? null : world.backup.start(this, clusterId, files.recovered(), known, commits);
+        driver = world.copy == null ? null : world.copy.start(this);
         machine.after(0, this::tick);
         machine.after(0, this::connect);
     }
@@ -201,14 +203,17 @@ final class RepairMember implements Transport {
                 : receiver.known.check(id, known.self(), null);
         boolean hasLostData = verdict == HandshakeVerdict.SENDER_DATA_MISSING || verdict == HandshakeVerdict.SENDER_DATA_ROLLED_BACK;
         if (hasLostData && isConfigured && equals(machine.member())) {
-            machine.lostData(verdict == HandshakeVerdict.SENDER_DATA_MISSING ? SelfRepair::otherDirectory : SelfRepair::rolledBack);
+            LostDataException loss = verdict == HandshakeVerdict.SENDER_DATA_MISSING
+                    ? LostDataException.missing(id, receiver.id, Path.of(machine.name))
+                    : LostDataException.rolledBack(id, receiver.id, Path.of(machine.name));
+            machine.run(() -> Objects.requireNonNull(machine.process).halt(loss));
         }
         if (receiver.id != expectedId) {
             return false;
         }
         receiver.replica.peerSupports(id, levelMax);
         if (verdict == HandshakeVerdict.ACCEPTED && peerUrls.containsKey(id)) {
-            receiver.senderUrls.put(id, machine.plan.peerUrl());
+            receiver.senderUrls.put(id, machine.url);
         }
         return verdict == HandshakeVerdict.ACCEPTED;
     }

@@ -6,16 +6,17 @@ import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.MemberInfo;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.repair.RepairAnswer;
-import dev.raftd.server.repair.RepairPlan;
 import dev.raftd.server.repair.RepairRules;
-import dev.raftd.server.repair.StartStep;
 import dev.raftd.server.replica.ReplicaConfig;
+import dev.raftd.server.settings.Address;
+import dev.raftd.server.settings.DerivedIds;
 import dev.raftd.server.sim.SimulationResult.Violation;
+import dev.raftd.server.startup.StartPlan;
+import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.LogConfig;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -24,10 +25,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
-import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// The machines, network and clock of a [RepairSimulation], a [BackupSimulation] or a [FollowSimulation], and the invariants that hold at every step.
+/// The machines, network and clock of the scenarios in which members decide how to start, and the invariants that hold at every step.
 final class RepairWorld {
     static final long TICK_MILLIS = 100;
     static final int ELECTION_TICKS = 10;
@@ -56,6 +57,8 @@ final class RepairWorld {
     final EventQueue events = new EventQueue();
     final Coverage coverage = new Coverage();
     final EventTrace trace = new EventTrace(true, events);
+    /// The threads that start the members.
+    final SimFibers starts = new SimFibers();
     final SeededRandom random;
     final ReplicaConfig.ReplicaLimits limits;
     final List<RepairMachine> machines = new ArrayList<>();
@@ -86,7 +89,7 @@ final class RepairWorld {
         this.seed = seed;
         random = new SeededRandom(seed);
         founderCount = random.pick(sizes);
-        clusterId = founderCount;
+        clusterId = foundedBy(founderCount);
         ReplicaConfig.ReplicaLimits usual = ReplicaConfig.ReplicaLimits.DEFAULT;
         limits = new ReplicaConfig.ReplicaLimits(usual.requestTimeoutTicks(), usual.waitingMax(),
                 random.percent(50) ? usual.compaction() : new ReplicaConfig.Compaction(smallLogBytes, 5), usual.promoteLagMax(),
@@ -98,7 +101,7 @@ final class RepairWorld {
 
     SimulationResult run(Runnable play) {
         Violation violation = null;
-        try {
+        try (starts) {
             play.run();
         } catch (BrokenInvariant e) {
             violation = violation(e.invariant, String.valueOf(e.getMessage()));
@@ -110,13 +113,13 @@ final class RepairWorld {
     }
 
     void failsOn(RepairMachine machine) {
-        failurePlace = failurePlace.isEmpty() ? "on " + machine.plan.name() + ": " : failurePlace;
+        failurePlace = failurePlace.isEmpty() ? "on " + machine.name + ": " : failurePlace;
     }
 
     private Violation violation(String invariant, String detail) {
         LongFunction<RepairMachine> machine = number -> machines.get((int) number - 1);
         return new Violation(invariant, failurePlace + detail, events.nowNanos(), List.of(),
-                trace.lastSteps(number -> machine.apply(number).plan.name(), number -> machine.apply(number).describe()));
+                trace.lastSteps(number -> machine.apply(number).name, number -> machine.apply(number).describe()));
     }
 
     /// Forgets what the members did, because all of them start again from other data.
@@ -140,27 +143,33 @@ final class RepairWorld {
 
     /// @param listed number of members in the machine's options
     RepairMachine addMachine(int listed) {
-        machines.add(new RepairMachine(this, plan(machines.size() + 1, listed)));
+        machines.add(new RepairMachine(this, machines.size() + 1, listed));
         return machines.getLast();
     }
 
     /// Lists all machines in the options of each, as an operator must after the cluster has grown.
     void updateLists() {
-        for (int i = 0; i < machines.size(); i++) {
-            machines.get(i).plan = plan(i + 1, machines.size());
-        }
+        machines.forEach(machine -> machine.listed = machines.size());
     }
 
-    private static RepairPlan plan(int number, int listed) {
-        List<String> others = IntStream.rangeClosed(1, listed).filter(n -> n != number).mapToObj(SimProcess::url).toList();
-        // the id of a cluster depends on the list of its founders
-        return new RepairPlan("m" + number, SimProcess.url(number), others, POLICY.token(), number, listed);
+    static Address address(long number) {
+        return new Address("peer" + number, 2380);
     }
 
-    SortedMap<Long, String> founders() {
-        SortedMap<Long, String> urls = new TreeMap<>();
-        machines.subList(0, founderCount).forEach(machine -> urls.put(machine.plan.founderId(), machine.plan.peerUrl()));
-        return urls;
+    static SortedMap<Long, Address> list(int members) {
+        SortedMap<Long, Address> list = new TreeMap<>();
+        LongStream.rangeClosed(1, members).forEach(id -> list.put(id, address(id)));
+        return list;
+    }
+
+    /// The id of the cluster that so many members would found.
+    static long foundedBy(int members) {
+        return DerivedIds.cluster(list(members), POLICY.token());
+    }
+
+    /// The only cluster that may start.
+    long clusterId() {
+        return clusterId;
     }
 
     List<RepairMember> running() {
@@ -180,7 +189,7 @@ final class RepairWorld {
     void outwaitRepairLimit() {
         Instant hourAgo = wallClock().minusSeconds(RepairRules.LIMIT_PERIOD_SECONDS);
         for (RepairMachine machine : machines) {
-            StartStep.KeepWaiting waiting = machine.waiting();
+            StartPlan.Wait waiting = machine.waiting();
             if (waiting != null && waiting.detail().contains("repairs per hour") && admissionsSince(machine, hourAgo) >= POLICY.limit()) {
                 coverage.hit("limit of repairs outwaited");
                 skipAnHour();
@@ -198,18 +207,18 @@ final class RepairWorld {
 
     /// Moves a machine to the smaller side of the partition.
     void separate(RepairMachine machine) {
-        trace.line(0, machine.plan.name() + " is cut off");
-        separated.add(machine.plan.peerUrl());
+        trace.line(0, machine.name + " is cut off");
+        separated.add(machine.url);
     }
 
     boolean isConnected(RepairMachine a, RepairMachine b) {
-        return separated.contains(a.plan.peerUrl()) == separated.contains(b.plan.peerUrl());
+        return separated.contains(a.url) == separated.contains(b.url);
     }
 
     /// Runs `arrival` on the machine at a URL after a delay, unless the message is lost.
     void send(RepairMachine from, String url, Consumer<RepairMachine> arrival) {
         for (RepairMachine to : machines) {
-            if (to.plan.peerUrl().equals(url) && isConnected(from, to) && !random.percent(lossPercent)) {
+            if (to.url.equals(url) && isConnected(from, to) && !random.percent(lossPercent)) {
                 to.after(random.scaled(100_000, DELAY_NANOS_MAX), () -> arrival.accept(to));
             }
         }
@@ -222,13 +231,12 @@ final class RepairWorld {
     }
 
     /// A second start of an id on a new directory would forget votes and entries. For a founder, it would also create a second cluster.
-    void started(RepairMachine machine, StartStep.RunMember run, boolean isNewDirectory) {
-        coverage.hit("start: " + run.kind());
-        machine.trace("starts with the id " + run.id() + " to " + run.kind().name().toLowerCase(Locale.ROOT) + " the cluster");
-        check(startedIds.add(run.id()) || !isNewDirectory, "ID_REUSED",
-                machine.plan.name() + " starts with the id " + run.id() + " on an empty volume, but that id has run before");
-        check(clusterId != 0, "NO_FOUNDING", machine.plan.name() + " starts with the id " + run.id() + ", although there is an archive");
-        check(run.clusterId() == clusterId, "SECOND_CLUSTER", machine.plan.name() + " starts in the cluster " + run.clusterId());
+    void started(RepairMachine machine, Identity run, boolean isNewDirectory) {
+        machine.trace("starts with the id " + run.memberId() + (isNewDirectory ? " on an empty volume" : ""));
+        check(startedIds.add(run.memberId()) || !isNewDirectory, "ID_REUSED",
+                machine.name + " starts with the id " + run.memberId() + " on an empty volume, but that id has run before");
+        check(clusterId != 0, "NO_FOUNDING", machine.name + " starts with the id " + run.memberId() + ", although there is an archive");
+        check(run.clusterId() == clusterId, "SECOND_CLUSTER", machine.name + " starts in the cluster " + run.clusterId());
     }
 
     void answered(RepairMember leader, RepairAnswer answer) {
@@ -274,6 +282,6 @@ final class RepairWorld {
 
     /// Number of new ids that a machine has received since a time of the wall clock.
     long admissionsSince(RepairMachine machine, Instant time) {
-        return admissions.values().stream().filter(a -> a.peerUrl.equals(machine.plan.peerUrl()) && !a.time.isBefore(time)).count();
+        return admissions.values().stream().filter(a -> a.peerUrl.equals(machine.url) && !a.time.isBefore(time)).count();
     }
 }

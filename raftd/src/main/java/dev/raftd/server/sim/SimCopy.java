@@ -16,6 +16,7 @@ import dev.raftd.server.recovery.Founders;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.TargetDirectory;
 import dev.raftd.server.replica.FollowingReplica;
+import dev.raftd.server.startup.StartPlan;
 import dev.raftd.server.storage.DataDirRewrite;
 import dev.raftd.server.storage.Identity;
 import java.util.function.Consumer;
@@ -58,26 +59,20 @@ final class SimCopy implements CopyClock {
     }
 
     /// Takes the snapshot now, and creates the data directory later.
-    void importInto(RepairMachine machine, long id, Runnable afterwards) {
+    void importInto(RepairMachine machine, StartPlan.Import plan) throws RecoveryException {
         check(world.machines.stream().noneMatch(other -> DataDirRewrite.hasData(other.disk().copy())), "ONE_IMPORT",
-                machine.plan.name() + " imports the source, although a copy exists");
+                machine.name + " imports the source, although a copy exists");
         KvStore snapshot = source.history().snapshot();
         FollowState.Contact contact = new FollowState.Contact(source.history().clusterId, SimSource.URLS, wall(), snapshot.revision(),
                 wall());
-        machine.after(world.random.between(0, 3 * RepairWorld.SECOND), () -> {
-            long clusterId = world.random.between(100, Long.MAX_VALUE - 1);
-            world.beginHistory(clusterId);
-            copiedRevision = snapshot.revision();
-            try {
-                CopyImport.found(snapshot, contact, new TargetDirectory("", machine::disk,
-                        Founders.alone(new Identity(id, clusterId), machine.plan.peerUrl()).asSeed(clusterId),
-                        new TargetDirectory.RevisionBump(0, false), ""), _ -> {});
-            } catch (RecoveryException e) {
-                throw new AssertionError(e);
-            }
-            world.coverage.hit("import");
-            afterwards.run();
-        });
+        world.starts.sleep(world.random.between(0, 3 * RepairWorld.SECOND));
+        long clusterId = world.random.between(100, Long.MAX_VALUE - 1);
+        world.beginHistory(clusterId);
+        copiedRevision = snapshot.revision();
+        Founders founder = Founders.alone(new Identity(plan.id(), clusterId), plan.peerUrl()).asSeed(clusterId);
+        CopyImport.found(snapshot, contact, new TargetDirectory("", machine::disk, founder, new TargetDirectory.RevisionBump(0, false), ""),
+                _ -> {});
+        world.coverage.hit("import");
     }
 
     CopyDriver start(RepairMember member) {

@@ -2,8 +2,6 @@ package dev.raftd.server.sim;
 
 import dev.raftd.api.StatusResponse;
 import dev.raftd.raft.StateType;
-import dev.raftd.server.incarnation.Incarnation;
-import dev.raftd.server.incarnation.IncarnationHistory;
 import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.PeerProbe;
@@ -16,12 +14,11 @@ import dev.raftd.server.replica.Requests;
 import dev.raftd.server.replica.SnapshotFiles;
 import dev.raftd.server.replica.Transport;
 import dev.raftd.server.reply.Result;
+import dev.raftd.server.startup.MemberFiles;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.SegmentedLog;
-import dev.raftd.server.storage.SmallFile;
-import dev.raftd.server.storage.StartRecord;
 import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.watch.Watches;
 import java.time.Instant;
@@ -137,12 +134,7 @@ final class SimProcess {
         DataDir dir = DataDir.open(disk, new Identity(id(), CLUSTER));
         Recovery.Recovered recovered = Recovery.open(dir, world.parameters.disk().log());
         recovery = recovered;
-        SeededRandom names = random.fork("names");
-        StartRecord start = dir.start(names.nextLong(), names.nextLong());
-        IncarnationHistory history = new IncarnationHistory(new Incarnation(start.directoryId(), start.startCount(), start.startId()),
-                start.previous());
-        SmallFile peerFile = dir.peers(KnownPeers.BYTES_MAX);
-        knownPeers = new KnownPeers(history, peerFile.content(), peerFile::replace);
+        knownPeers = MemberFiles.start(dir, recovered, random.fork("names")::nextLong).knownPeers();
         world.rules.recovered(this);
         String url = url(id());
         StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(id(), "member-" + id(), Identity.hex(CLUSTER), "sim",

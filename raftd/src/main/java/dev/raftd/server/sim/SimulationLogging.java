@@ -8,7 +8,8 @@ import org.slf4j.LoggerFactory;
 final class SimulationLogging {
     static {
         for (String name : new String[]{"dev.raftd.server.storage", "dev.raftd.server.replica", "dev.raftd.server.transport",
-                "dev.raftd.server.inspect", "dev.raftd.server.repair", "dev.raftd.server.archive", "dev.raftd.server.follow"}) {
+                "dev.raftd.server.inspect", "dev.raftd.server.startup", "dev.raftd.server.task", "dev.raftd.server.archive",
+                "dev.raftd.server.follow"}) {
             if (LoggerFactory.getLogger(name) instanceof Logger logger) {
                 logger.setLevel(Level.OFF);
             }

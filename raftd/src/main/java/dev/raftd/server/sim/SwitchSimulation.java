@@ -158,7 +158,7 @@ public final class SwitchSimulation {
     /// The takeover may then be committed without its leader knowing.
     private void isolateLeaderSoon() {
         source.onLastAnswer = () -> {};
-        List<String> leaders = scene.leaders().map(leader -> leader.machine.plan.peerUrl()).toList();
+        List<String> leaders = scene.leaders().map(leader -> leader.machine.url).toList();
         scene.world.events.after(random.scaled(100_000, 10 * RunParameters.MILLIS), () -> scene.world.separated.addAll(leaders));
     }
 

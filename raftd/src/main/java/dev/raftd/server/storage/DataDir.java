@@ -374,7 +374,7 @@ public final class DataDir implements AutoCloseable {
         return readNote(root, name);
     }
 
-    static @Nullable String readNote(Disk root, String name) {
+    public static @Nullable String readNote(Disk root, String name) {
         try {
             Disk.FileSize found = root.list().stream().filter(f -> f.name().equals(name)).findFirst().orElse(null);
             if (found == null) {
@@ -422,8 +422,13 @@ public final class DataDir implements AutoCloseable {
     ///
     /// @throws StorageException NOT_WRITABLE (unreadable), IO
     public static boolean isMarkedRemoved(Disk root) {
+        return hasFile(root, REMOVED);
+    }
+
+    /// @throws StorageException NOT_WRITABLE (unreadable), IO
+    public static boolean hasFile(Disk root, String name) {
         try {
-            return root.list().stream().anyMatch(f -> f.name().equals(REMOVED));
+            return root.list().stream().anyMatch(f -> f.name().equals(name));
         } catch (IOException e) {
             throw StorageException.of(e, "cannot read " + root.path(""));
         }

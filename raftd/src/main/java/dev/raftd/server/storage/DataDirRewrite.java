@@ -88,11 +88,16 @@ public final class DataDirRewrite implements AutoCloseable {
         }
     }
 
+    /// Whether a creation has begun, and has not finished.
+    public static boolean isCreating(Disk root) {
+        return "".equals(DataDir.readNote(root, UNFINISHED));
+    }
+
     /// Deletes what an interrupted creation left behind, if anything.
     ///
     /// @throws StorageException LOCKED, NOT_WRITABLE, IO
     public static void discardUnfinished(Disk root) {
-        if (!"".equals(DataDir.readNote(root, UNFINISHED))) {
+        if (!isCreating(root)) {
             return;
         }
         try (DataDirRewrite rewrite = lock(root)) {

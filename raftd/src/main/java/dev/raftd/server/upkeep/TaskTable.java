@@ -63,7 +63,8 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
     private static final String CHECKS = "hash-check";
     private static final String SAVING = "saving the history";
 
-    public record Subjects(Replica replica, Gate gate, EtcdServices etcd, CopyDriver copy, @Nullable Archiver archiver, HistoryFiles history) {}
+    public record Subjects(Replica replica, Gate gate, EtcdServices etcd, CopyDriver copy, @Nullable Archiver archiver,
+            HistoryFiles history) {}
 
     public record Ports(ClientServer clients, HttpTransport peers, MemberTls tls, PeerDialer dialer) {}
 
@@ -81,7 +82,8 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
         List<Task> rows = new ArrayList<>(List.of(
                 Task.of("the watch progress report", TIMER, TICK, TICK, member.etcd::tick),
                 new Task("the start of the copy", TIMER, 0, this::startCopy),
-                Task.of("the connection check", TIMER, SECOND, SECOND, () -> ports.clients.reportConnectionLimit(alarms, System.nanoTime())),
+                Task.of("the connection check", TIMER, SECOND, SECOND,
+                        () -> ports.clients.reportConnectionLimit(alarms, System.nanoTime())),
                 Task.of("the check of the peer port", TIMER, SECOND, SECOND, this::checkPeerPort),
                 Task.of("keeping the verdict on the store", CHECKS, SECOND, SECOND, member.replica::keepVerdict),
                 Task.of("the check of the store's size", CHECKS, 0, SECOND, space),

@@ -35,7 +35,8 @@ public final class Tasks implements CopyClock, AutoCloseable {
         final AtomicBoolean isWoken = new AtomicBoolean();
         final TaskFailure failure;
         final Backoff backoffMillis = new Backoff(100, FAILURE_PAUSE_MILLIS_MAX);
-        @Nullable Future<?> next;
+        @Nullable
+        Future<?> next;
 
         Started(Task task) {
             this.task = task;
@@ -66,7 +67,8 @@ public final class Tasks implements CopyClock, AutoCloseable {
 
     private ScheduledThreadPoolExecutor thread(String name) {
         return threads.computeIfAbsent(name, _ -> {
-            var thread = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name(name).factory(), new ThreadPoolExecutor.DiscardPolicy());
+            var thread = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name(name).factory(),
+                    new ThreadPoolExecutor.DiscardPolicy());
             thread.setRemoveOnCancelPolicy(true);
             thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
             return thread;
@@ -92,7 +94,8 @@ public final class Tasks implements CopyClock, AutoCloseable {
     /// Ends all repetition, runs a last step on one of the threads, and waits for it no longer than the timeout.
     public void finish(String thread, Runnable step, Duration timeout) {
         isClosed = true;
-        CompletableFuture.runAsync(Uncaught.reporting(step), thread(thread)).completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS).join();
+        CompletableFuture.runAsync(Uncaught.reporting(step), thread(thread))
+                .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS).join();
     }
 
     /// Does not wait for running tasks, because their calls may hang. Does not interrupt them, because that would close their files.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.raftd.server.memory.MemoryPlan;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.settings.MemberConfig;
+import dev.raftd.server.startup.DirectoryChecks;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.LogConfig;
@@ -22,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine;
 
 /// Every setting has the same effect in `raftd start` and `raftd etcd`, under each of its names.
 final class BothCommandsTest {
@@ -116,7 +117,7 @@ final class BothCommandsTest {
         }
         StartCommand start = new StartCommand(Map.of());
         new CommandLine(start).parseArgs("--id=1", "--data-dir=" + dir, "--force-new-cluster");
-        assertThatThrownBy(() -> start.prepare(start.given())).isInstanceOf(UsageException.class)
+        assertThatThrownBy(() -> DirectoryChecks.pass(start.host())).isInstanceOf(UsageException.class)
                 .hasMessageContaining("belongs to member 7, not 1");
         assertThat(DataDir.identityOf(RealDisk.openReadOnly(dir))).isEqualTo(new Identity(7, 42));
     }

@@ -8,6 +8,7 @@ import dev.raftd.server.process.UsageException;
 import dev.raftd.server.replica.ReplicaConfig;
 import dev.raftd.server.settings.Address;
 import dev.raftd.server.settings.MemberConfig;
+import dev.raftd.server.startup.DirectoryChecks;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.LogConfig;
@@ -21,8 +22,8 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine;
 
 /// etcd's flags and environment variables as they occur in existing scripts.
 class EtcdCommandTest {
@@ -349,10 +350,10 @@ class EtcdCommandTest {
         EtcdCommand command = new EtcdCommand(Map.of());
         new CommandLine(command).parseArgs("--data-dir=" + data);
         createMember(unfinished, 2);
-        command.prepare(command.given());
+        DirectoryChecks.pass(command.host());
         assertThat(DataDir.identityOf(RealDisk.openReadOnly(data))).as("the former directory was renamed").isEqualTo(new Identity(1, 2));
         createMember(unfinished, 3);
-        command.prepare(command.given());
+        DirectoryChecks.pass(command.host());
         assertThat(unfinished).as("the member continues in the former directory").doesNotExist();
         assertThat(DataDir.identityOf(RealDisk.openReadOnly(data))).isEqualTo(new Identity(1, 2));
     }

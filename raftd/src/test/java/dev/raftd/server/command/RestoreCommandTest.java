@@ -7,6 +7,7 @@ import dev.raftd.server.bolt.BoltWriter;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.settings.MemberDefaults;
+import dev.raftd.server.startup.DirectoryChecks;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.RealDisk;
@@ -80,13 +81,13 @@ final class RestoreCommandTest {
     private MemberConfig etcd(String line) throws Exception {
         EtcdCommand command = new EtcdCommand(Map.of());
         new CommandLine(command).parseArgs(words(line));
-        return command.prepare(command.given());
+        return DirectoryChecks.pass(command.host());
     }
 
     private MemberConfig start(String line) throws Exception {
         StartCommand command = new StartCommand();
         new CommandLine(command).parseArgs(words(line));
-        return command.prepare(command.given());
+        return DirectoryChecks.pass(command.host());
     }
 
     private List<String> tree() throws IOException {

@@ -107,7 +107,7 @@ abstract class ScriptedCopy {
                         nowMillis += millis;
                         onSleep.run();
                     }
-                });
+                }, _ -> {});
     }
 
     /// Runs a task twice, so that a failure counts as lasting.

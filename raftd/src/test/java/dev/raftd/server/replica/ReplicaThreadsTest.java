@@ -103,7 +103,8 @@ class ReplicaThreadsTest {
                     Logger.SILENT);
             Replica replica = new Replica(config, stored, Bootstrap.founding(new TreeMap<>(Map.of(1L, "http://peer"))),
                     new Replica.ReplicaEnvironment(receiver -> new NoPeers(), Runnable::run, fatal::complete, this::nanoTime,
-                            PeerProbe.NONE, () -> {}), ReplicaListeners.NONE);
+                            PeerProbe.NONE, () -> {}),
+                    ReplicaListeners.NONE);
             try (ReplicaThreads threads = new ReplicaThreads(replica, stored.log(), fatal::complete, 1_000)) {
                 threads.start();
                 use.with(replica);

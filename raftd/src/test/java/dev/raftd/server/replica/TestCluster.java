@@ -228,7 +228,8 @@ final class TestCluster {
                         task -> (delays.test(task) ? delayed : background).add(task), fatal::add, () -> readNanos(node),
                         probe,
                         () -> node.ended = true, flightRecording, node.budgets),
-                new ReplicaListeners(StoreListener.NONE, List.of(), () -> node.auth, (before, _) -> before.close(), node.levels::add, () -> {}, null, Inspector.Reports.NONE));
+                new ReplicaListeners(StoreListener.NONE, List.of(), () -> node.auth, (before, _) -> before.close(), node.levels::add,
+                        () -> {}, null, Inspector.Reports.NONE));
         node.check = new StateCheck(node.replica.comparison(), (url, question) -> hashes(id, url, question));
         return node.replica;
     }

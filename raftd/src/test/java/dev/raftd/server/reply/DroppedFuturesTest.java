@@ -36,7 +36,7 @@ final class DroppedFuturesTest {
             }
         }
         assertThat(dropping).as("methods that drop a future; pass it to Uncaught.watch")
-                .containsExactly( "Uncaught.watch");
+                .containsExactly("Uncaught.watch");
     }
 
     private static boolean dropsFuture(CodeModel method) {

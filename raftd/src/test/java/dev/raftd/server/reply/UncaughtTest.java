@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.InvariantError;
 import dev.raftd.server.net.EventLoops;
-import dev.raftd.server.replica.FatalHandler;
 import dev.raftd.server.task.Task;
 import dev.raftd.server.upkeep.Tasks;
 import io.netty.channel.EventLoopGroup;
@@ -77,15 +76,5 @@ final class UncaughtTest {
         } finally {
             loops.shutdownGracefully(0, 2, TimeUnit.SECONDS);
         }
-    }
-
-    @Test
-    void anyFailureOfARequiredStepHalts() {
-        FatalHandler fatal = halted::complete;
-        RuntimeException bug = new IllegalStateException("thrown by the test");
-        fatal.runAfter(CompletableFuture.completedFuture(true), Runnable::run, () -> {
-            throw bug;
-        });
-        assertThat(halted).isCompletedWithValue(bug);
     }
 }

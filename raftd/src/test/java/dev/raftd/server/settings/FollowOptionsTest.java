@@ -21,10 +21,10 @@ final class FollowOptionsTest {
 
     @Test
     void theUrlsMayComeFromAVariableAndAreNormalized() throws UsageException {
-        assertThat(config(Map.of()).foundsCopy()).isFalse();
+        assertThat(config(Map.of()).follow().urls()).isEmpty();
         MemberConfig config = config(Map.of("ETCD_FOLLOW", "HTTPS://a:2379/,https://a:2379,http://[::1]:1"));
         assertThat(config.follow().urls()).containsExactly("https://a:2379", "http://[::1]:1");
-        assertThat(config.foundsCopy()).isTrue();
+        assertThat(config.cluster().join()).isEmpty();
     }
 
     @ParameterizedTest

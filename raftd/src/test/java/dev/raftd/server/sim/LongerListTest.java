@@ -26,7 +26,7 @@ final class LongerListTest {
             RepairMachine first = world.machines.getFirst();
             first.stop();
             world.founderCount = 3;
-            world.beginHistory(3);
+            world.beginHistory(RepairWorld.foundedBy(3));
             disturb(world, world.machines);
             assertThat(first.member()).isNull();
             first.replaceVolume(new SimDisk());

@@ -1,6 +1,7 @@
-package dev.raftd.server.repair;
+package dev.raftd.server.startup;
 
 import dev.raftd.server.incarnation.IncarnationHistory;
+import dev.raftd.server.repair.RepairNote;
 import dev.raftd.server.storage.Identity;
 import org.jspecify.annotations.Nullable;
 

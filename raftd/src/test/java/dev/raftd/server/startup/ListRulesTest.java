@@ -1,4 +1,4 @@
-package dev.raftd.server.repair;
+package dev.raftd.server.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,8 +1,10 @@
-package dev.raftd.server.repair;
+package dev.raftd.server.startup;
 
 import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.incarnation.IncarnationHistory;
+import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.repair.RepairNote.NoteStage;
+import dev.raftd.server.repair.RepairNote;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.Identity;

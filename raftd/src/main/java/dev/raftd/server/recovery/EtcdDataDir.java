@@ -1,12 +1,8 @@
-package dev.raftd.server.command;
+package dev.raftd.server.recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.api.ApiJson;
 import dev.raftd.server.bolt.BoltReader;
-import dev.raftd.server.recovery.EtcdWal;
-import dev.raftd.server.recovery.PrintedCommand;
-import dev.raftd.server.recovery.RecoveryException;
-import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.DiskFile;
 import dev.raftd.server.storage.RealDisk;
@@ -21,14 +17,13 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /// Recognises etcd's data, which would look like an empty directory to raftd, and gives the commands that move it.
 ///
 ///     DIR/member/snap/db   the database
 ///     DIR/member/wal/      the log, unless etcd ran with --wal-dir
-final class EtcdDataDir {
-    static final String MEMBER = "member";
+public final class EtcdDataDir {
+    public static final String MEMBER = "member";
     /// The name that the printed commands give to `member` before they restore a backup beside it.
     static final String SET_ASIDE = "member.etcd";
 
@@ -37,10 +32,10 @@ final class EtcdDataDir {
     /// @param options the options of `raftd restore`
     /// @param members the number of members that they list
     /// @param clientUrl where etcd probably listens, if its database does not say
-    record RestoreOptions(List<String> options, int members, String clientUrl) {
-        static final RestoreOptions UNKNOWN = new RestoreOptions(List.of(), 1);
+    public record RestoreOptions(List<String> options, int members, String clientUrl) {
+        public static final RestoreOptions UNKNOWN = new RestoreOptions(List.of(), 1);
 
-        RestoreOptions(List<String> options, int members) {
+        public RestoreOptions(List<String> options, int members) {
             this(options, members, "CLIENT_URL");
         }
     }
@@ -62,7 +57,7 @@ final class EtcdDataDir {
     /// Returns null if there is no data of etcd.
     ///
     /// @param walDir the value of etcd's `--wal-dir`
-    static @Nullable EtcdDataDir find(Path dir, @Nullable Path walDir) {
+    public static @Nullable EtcdDataDir find(Path dir, @Nullable Path walDir) {
         Path wal = Stream.of(walDir, dir.resolve("wal"), dir).filter(Objects::nonNull).filter(EtcdDataDir::hasWal).findFirst().orElse(null);
         for (Path member : List.of(dir.resolve(MEMBER), dir.resolve(SET_ASIDE), dir)) {
             boolean hasOwnWal = !member.equals(dir) && hasWal(member.resolve("wal"));
@@ -78,7 +73,7 @@ final class EtcdDataDir {
     }
 
     /// Throws if the directory holds etcd's data and none of raftd's. Changes nothing.
-    static void refuse(Path dir, @Nullable Path walDir, RestoreOptions cluster) throws RecoveryException {
+    public static void refuse(Path dir, @Nullable Path walDir, RestoreOptions cluster) throws RecoveryException {
         if (!RealDisk.names(dir).contains("identity")) {
             EtcdDataDir found = find(dir, walDir);
             if (found != null) {
@@ -87,35 +82,42 @@ final class EtcdDataDir {
         }
     }
 
-    static void refuse(Path dir) throws RecoveryException {
+    public static void refuse(Path dir) throws RecoveryException {
         refuse(dir, null, RestoreOptions.UNKNOWN);
     }
 
-    /// For a directory with the data of both programs: throws if etcd was the last to use it, because raftd's data is then outdated.
-    static void refuseIfNewer(Path dir) throws RecoveryException {
+    /// Data of etcd that a starting member finds.
+    ///
+    /// @param isInDirectory  false if there is only a log in `--wal-dir`
+    /// @param isBesideMember whether the directory also has data of raftd
+    /// @param advice         explains how to continue with either
+    public record Finding(boolean isInDirectory, boolean isBesideMember, boolean isNewer, RecoveryException advice) {}
+
+    /// Returns null if there is no data of etcd. Changes nothing.
+    public static @Nullable Finding describe(Path dir, @Nullable Path walDir, RestoreOptions cluster) {
+        if (!RealDisk.names(dir).contains("identity")) {
+            EtcdDataDir found = find(dir, walDir);
+            return found == null ? null : new Finding(find(dir, null) != null, false, true, found.refusal(cluster));
+        }
         Path member = dir.resolve(MEMBER);
-        if (RealDisk.modifiedMillis(member.resolve("snap").resolve("db")) == 0 || !RealDisk.exists(dir.resolve("identity"))) {
-            return;
+        if (RealDisk.modifiedMillis(member.resolve("snap").resolve("db")) == 0) {
+            return null;
         }
-        if (isCurrent(dir)) {
-            throw RecoveryException.etcdData(
-                    dir + " contains data of raftd and of etcd, and etcd used it last; nothing was changed; choose one of them:",
-                    List.of("# To continue with etcd's data, start with another, empty --data-dir after 'raftd restore' of",
-                            "# " + member.resolve("snap").resolve("db") + ". To continue with raftd's data, run:",
-                            PrintedCommand.join("mv", "-T", member.toString(), dir.resolve(SET_ASIDE).toString())));
-        }
-        LoggerFactory.getLogger(EtcdDataDir.class).warn("{} contains data of etcd, which raftd does not use; to delete it: {}", member,
-                KeptCopies.deleteCommand(member.toString()));
+        return new Finding(true, true, isCurrent(dir), RecoveryException.etcdData(
+                dir + " contains data of raftd and of etcd, and etcd used it last; nothing was changed; choose one of them:",
+                List.of("# To continue with etcd's data, start with another, empty --data-dir after 'raftd restore' of",
+                        "# " + member.resolve("snap").resolve("db") + ". To continue with raftd's data, run:",
+                        PrintedCommand.join("mv", "-T", member.toString(), dir.resolve(SET_ASIDE).toString()))));
     }
 
     /// Whether etcd's database is newer than any data of raftd in the directory.
-    static boolean isCurrent(Path dir) {
+    public static boolean isCurrent(Path dir) {
         long etcdMillis = RealDisk.modifiedMillis(dir.resolve(MEMBER).resolve("snap").resolve("db"));
         return Stream.of("identity", "incarnation", "epoch").allMatch(name -> RealDisk.modifiedMillis(dir.resolve(name)) < etcdMillis);
     }
 
     /// Whether a restore of this file may write beside etcd's data: it is the database itself, or the data was set aside.
-    boolean allowsRestoreOf(Path file) {
+    public boolean allowsRestoreOf(Path file) {
         return member.equals(dir.resolve(SET_ASIDE)) || (!member.equals(dir) && RealDisk.resolve(database()).equals(file));
     }
 
@@ -123,7 +125,7 @@ final class EtcdDataDir {
         return member.resolve("snap").resolve("db");
     }
 
-    RecoveryException refusal(RestoreOptions given) {
+    public RecoveryException refusal(RestoreOptions given) {
         List<EtcdMember> members = members();
         long self = memberId();
         EtcdMember own = members.stream().filter(m -> m.id() == self).findFirst().orElse(null);

@@ -1,4 +1,4 @@
-package dev.raftd.server.repair;
+package dev.raftd.server.startup;
 
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;

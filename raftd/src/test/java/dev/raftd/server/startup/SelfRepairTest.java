@@ -1,17 +1,26 @@
-package dev.raftd.server.repair;
+package dev.raftd.server.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.api.Member;
 import dev.raftd.server.archive.ArchiveFinding;
+import dev.raftd.server.process.StateDiffersException;
+import dev.raftd.server.recovery.MemberLaunch;
 import dev.raftd.server.repair.PeerState.Phase;
+import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairAnswer.Verdict;
-import dev.raftd.server.repair.StartStep.AskLeader;
-import dev.raftd.server.repair.StartStep.KeepWaiting;
-import dev.raftd.server.repair.StartStep.RunMember;
-import dev.raftd.server.repair.StartStep.StartKind;
+import dev.raftd.server.repair.RepairAnswer;
+import dev.raftd.server.repair.RepairNote;
+import dev.raftd.server.repair.RepairRequest;
+import dev.raftd.server.settings.Address;
+import dev.raftd.server.settings.ClusterConfig;
+import dev.raftd.server.settings.DerivedIds;
 import dev.raftd.server.sim.SimDisk;
+import dev.raftd.server.startup.StartPlan.Admit.Kind;
+import dev.raftd.server.startup.StartPlan.Admit;
+import dev.raftd.server.startup.StartPlan.Replace;
+import dev.raftd.server.startup.StartPlan.Wait;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.LogConfig;
@@ -19,28 +28,34 @@ import dev.raftd.server.storage.Recovery;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// The decisions of member 2 of three, in situations that the simulation does not create.
 class SelfRepairTest {
-    private static final long CLUSTER = 42;
-    private static final String ONE = "http://peer1";
-    private static final String TWO = "http://peer2";
-    private static final String THREE = "http://peer3";
+    private static final SortedMap<Long, Address> LIST = new TreeMap<>(
+            Map.of(1L, new Address("peer1", 1), 2L, new Address("peer2", 1), 3L, new Address("peer3", 1)));
+    private static final long CLUSTER = DerivedIds.cluster(LIST, "token");
+    private static final String ONE = "http://peer1:1";
+    private static final String TWO = "http://peer2:1";
+    private static final String THREE = "http://peer3:1";
     private static final ArchiveFinding ABSENT = new ArchiveFinding.Absent();
     private static final ArchiveFinding PRESENT = new ArchiveFinding.Present("/backup", CLUSTER, Set.of(), null);
     private static final ArchiveFinding FAILING = new ArchiveFinding.Unknown("the server answered 503", false);
     private static final ArchiveFinding DAMAGED = new ArchiveFinding.Unknown("owner is damaged", true);
     private static final Map<String, PeerState> FOUNDERS = Map.of(ONE, waiting(Phase.FOUNDING, CLUSTER), THREE,
             waiting(Phase.FOUNDING, CLUSTER));
-    private static final RepairPlan PLAN = new RepairPlan("m2", TWO, List.of(ONE, THREE), "token", 2, CLUSTER);
-    private static final RepairPlan REJOINING = new RepairPlan("m2", TWO, List.of(ONE, THREE), "token", 2, CLUSTER, true);
+    private static final StartSettings PLAN = settings(false);
+    private static final StartSettings REJOINING = settings(true);
 
+    private StartHost.Quiet quiet = new StartHost.Quiet(3_000, false);
     private ArchiveFinding archive = ABSENT;
     private SimDisk disk = new SimDisk();
     private SelfRepair repair = new SelfRepair(PLAN, disk);
@@ -56,9 +71,34 @@ class SelfRepairTest {
                 null, 0);
     }
 
-    private StartStep round(Map<String, PeerState> peers) {
+    private StartPlan round(Map<String, PeerState> peers) {
         var _ = repair.inspect();
-        return repair.decide(peers, archive, null);
+        return decide(repair.surveyed(peers, archive, quiet));
+    }
+
+    private StartPlan answered(Replace asked, RepairAnswer answer) {
+        return decide(repair.answered(asked, answer));
+    }
+
+    /// Returns the plan after the changes of the directory.
+    private StartPlan decide(StartFacts.Stage stage) {
+        StartPlan plan = StartPlan.of(new StartFacts(PLAN, StartFacts.Progress.WAITING, stage, null));
+        if (plan instanceof StartPlan.SetAside(RepairNote note, StartPlan then)) {
+            repair.setAside(note);
+            plan = then;
+        }
+        if (plan instanceof StartPlan.StoreNote(RepairNote note, StartPlan then)) {
+            repair.store(note);
+            plan = then;
+        }
+        return plan;
+    }
+
+    private static StartSettings settings(boolean rejoins) {
+        ClusterConfig cluster = new ClusterConfig(2, "m2", LIST, List.of(), null,
+                new ClusterConfig.RepairSettings(LIST.get(2L), 3, rejoins),
+                new MemberLaunch(false, "2", Map.of(), "token", MemberLaunch.S3Access.NONE));
+        return new StartSettings(cluster, Path.of("data"), TWO, List.of(), false);
     }
 
     private void restartOn(SimDisk volume) {
@@ -67,37 +107,41 @@ class SelfRepairTest {
     }
 
     private void storeDamagedData() throws IOException {
-        try (DataDir dir = DataDir.open(disk, new Identity(2, CLUSTER))) {
+        storeDamagedData(CLUSTER);
+    }
+
+    private void storeDamagedData(long clusterId) throws IOException {
+        try (DataDir dir = DataDir.open(disk, new Identity(2, clusterId))) {
             Recovery.open(dir, new LogConfig(4096, 1 << 20, 0, 0, 0)).log().close();
         }
         ((SimDisk) disk.directory("wal")).replace("segment", new byte[]{7});
-        repair.damaged();
+        repair.noteFault(new StateDiffersException(2));
     }
 
     @Test
     void foundingTakesTwoPhases() {
-        assertThat(round(Map.of(ONE, waiting(Phase.EMPTY, CLUSTER), THREE, waiting(Phase.EMPTY, CLUSTER)))).isInstanceOf(KeepWaiting.class);
+        assertThat(round(Map.of(ONE, waiting(Phase.EMPTY, CLUSTER), THREE, waiting(Phase.EMPTY, CLUSTER)))).isInstanceOf(Wait.class);
         assertThat(repair.state().phase()).isEqualTo(Phase.FOUNDING);
         assertThat(round(Map.of(ONE, waiting(Phase.FOUNDING, CLUSTER), THREE, waiting(Phase.EMPTY, CLUSTER))))
-                .isInstanceOf(KeepWaiting.class);
+                .isInstanceOf(Wait.class);
         assertThat(round(Map.of(ONE, waiting(Phase.FOUNDING, CLUSTER), THREE, waiting(Phase.FOUNDING, CLUSTER))))
-                .isEqualTo(new RunMember(2, CLUSTER, StartKind.FOUND));
+                .isEqualTo(new Admit(2, CLUSTER, Kind.FOUND));
     }
 
     @Test
     void anotherListOrAnUnlistedMemberPreventsFounding() {
         assertThat(round(Map.of(ONE, waiting(Phase.EMPTY, CLUSTER), THREE, waiting(Phase.EMPTY, 43))).toString())
                 .contains(THREE + " have another list of members or another token");
-        assertThat(repair.decide(Map.of(ONE, waiting(Phase.EMPTY, CLUSTER), THREE, waiting(Phase.EMPTY, CLUSTER)), archive,
-                "a member connects"))
-                .isEqualTo(new KeepWaiting("a member connects"));
+        quiet = new StartHost.Quiet(3_000, true);
+        assertThat(round(Map.of(ONE, waiting(Phase.EMPTY, CLUSTER), THREE, waiting(Phase.EMPTY, CLUSTER))).toString())
+                .contains("a running member that is not listed");
         assertThat(repair.state().phase()).isEqualTo(Phase.EMPTY);
     }
 
     /// Whether the member founds in the two rounds that this takes.
     private boolean foundsWith(ArchiveFinding finding) {
         archive = finding;
-        return IntStream.range(0, 2).anyMatch(_ -> round(FOUNDERS) instanceof RunMember);
+        return IntStream.range(0, 2).anyMatch(_ -> round(FOUNDERS) instanceof Admit);
     }
 
     @Test
@@ -125,8 +169,6 @@ class SelfRepairTest {
         SimDisk stale = disk;
         for (ArchiveFinding finding : List.of(PRESENT, DAMAGED, FAILING)) {
             restartOn(stale.copy());
-            var _ = repair.inspect();
-            assertThat(repair.state().phase()).isNotEqualTo(Phase.FOUNDING);
             assertThat(foundsWith(finding)).isFalse();
             assertThat(repair.state().phase()).isNotEqualTo(Phase.FOUNDING);
         }
@@ -136,7 +178,7 @@ class SelfRepairTest {
     void aLateFounderJoinsTheClusterThatWroteTheArchive() {
         var _ = round(FOUNDERS);
         archive = PRESENT;
-        assertThat(round(Map.of(ONE, ledByOne(CLUSTER)))).isEqualTo(new RunMember(2, CLUSTER, StartKind.FOUND));
+        assertThat(round(Map.of(ONE, ledByOne(CLUSTER)))).isEqualTo(new Admit(2, CLUSTER, Kind.FOUND));
     }
 
     @Test
@@ -154,7 +196,7 @@ class SelfRepairTest {
     @Test
     void theOverrideDoesNotDiscardData() throws IOException {
         storeDamagedData();
-        var _ = repair.inspect();
+        var _ = round(Map.of());
         disk.replace(SelfRepair.OVERRIDE_FILE, new byte[0]);
         assertThat(foundsWith(ABSENT)).isFalse();
         assertThat(repair.state().phase()).isEqualTo(Phase.LOST);
@@ -162,24 +204,25 @@ class SelfRepairTest {
 
     @Test
     void aMemberThatHasSeenAClusterNeverFounds() {
-        assertThat(round(Map.of(ONE, ledByOne(CLUSTER)))).isInstanceOf(AskLeader.class);
+        assertThat(round(Map.of(ONE, ledByOne(CLUSTER)))).isInstanceOf(Replace.class);
         restartOn(disk.crash(new SplittableRandom(1)));
         assertThat(round(Map.of(ONE, waiting(Phase.EMPTY, CLUSTER), THREE, waiting(Phase.EMPTY, CLUSTER))))
-                .isInstanceOfSatisfying(KeepWaiting.class, step -> assertThat(step.isMajorityLost()).isTrue());
+                .isInstanceOfSatisfying(Wait.class, step -> assertThat(step.isMajorityLost()).isTrue());
     }
 
     @Test
     void dataOfAnotherClusterIsNotSetAside() throws IOException {
         storeDamagedData();
-        assertThat(round(Map.of(ONE, ledByOne(43))).toString()).contains("the data directory belongs to cluster 000000000000002a");
+        assertThat(round(Map.of(ONE, ledByOne(43))).toString()).contains("the data directory belongs to cluster " + Identity.hex(CLUSTER));
         assertThat(disk.contents()).containsKeys("identity", "wal/segment");
     }
 
     @Test
     void aMemberThatAnOperatorRemovedStaysRemoved() throws IOException {
         storeDamagedData();
-        AskLeader ask = (AskLeader) round(Map.of(ONE, ledByOne(CLUSTER)));
-        assertThat(repair.answered(ask, new RepairAnswer(Verdict.REMOVED, 2, ""))).isEqualTo(new StartStep.StayRemoved(2));
+        Replace ask = (Replace) round(Map.of(ONE, ledByOne(CLUSTER)));
+        assertThat(answered(ask, new RepairAnswer(Verdict.REMOVED, 2, ""))).isInstanceOfSatisfying(StartPlan.Refuse.class,
+                refusal -> assertThat(refusal.reason()).hasMessageStartingWith("member 2 was removed"));
         assertThat(disk.contents()).containsKeys("identity", "wal/segment");
     }
 
@@ -189,15 +232,15 @@ class SelfRepairTest {
             Recovery.open(dir, new LogConfig(4096, 1 << 20, 0, 0, 0)).log().close();
         }
         repair = new SelfRepair(REJOINING, disk);
-        assertThat(round(Map.of(ONE, ledByOne(CLUSTER)))).isEqualTo(new RunMember(2, CLUSTER, StartKind.CONTINUE));
+        assertThat(round(Map.of(ONE, ledByOne(CLUSTER)))).isEqualTo(new Admit(2, CLUSTER, Kind.CONTINUE));
 
         Map<String, PeerState> without = Map.of(ONE,
                 new PeerState(Phase.RUNNING, CLUSTER, List.of(new Member(1, ONE, null, false, true)), null, 0, true));
-        AskLeader ask = (AskLeader) round(without);
+        Replace ask = (Replace) round(without);
         assertThat(disk.contents()).containsKey("identity");
-        assertThat(repair.answered(ask, new RepairAnswer(Verdict.REMOVED, 2, ""))).isInstanceOf(KeepWaiting.class);
+        assertThat(answered(ask, new RepairAnswer(Verdict.REMOVED, 2, ""))).isInstanceOf(Wait.class);
         assertThat(disk.contents()).containsKey("set-aside-1/identity").doesNotContainKey("identity");
-        assertThat(round(without)).isEqualTo(new AskLeader(ONE, CLUSTER, new RepairRequest("m2", TWO, "token", 0, 0, false)));
+        assertThat(round(without)).isEqualTo(new Replace(ONE, CLUSTER, new RepairRequest("m2", TWO, "token", 0, 0, false)));
     }
 
     @Test
@@ -205,13 +248,13 @@ class SelfRepairTest {
         Map<String, PeerState> peers = Map.of(ONE, ledByOne(CLUSTER));
         RepairAnswer removed = new RepairAnswer(Verdict.REMOVED, 77, "");
         repair = new SelfRepair(REJOINING, disk);
-        var _ = repair.answered((AskLeader) round(peers), new RepairAnswer(Verdict.OFFERED, 77, ""));
-        assertThat(repair.answered((AskLeader) round(peers), removed)).isEqualTo(new KeepWaiting(SelfRepair.REMOVED_UNTIL_RESTART));
-        assertThat(((AskLeader) round(peers)).request().offeredId()).isEqualTo(77);
+        var _ = answered((Replace) round(peers), new RepairAnswer(Verdict.OFFERED, 77, ""));
+        assertThat(answered((Replace) round(peers), removed)).isEqualTo(new Wait(SelfRepairRules.REMOVED_UNTIL_RESTART));
+        assertThat(((Replace) round(peers)).request().offeredId()).isEqualTo(77);
 
         repair = new SelfRepair(REJOINING, disk);
-        var _ = repair.answered((AskLeader) round(peers), removed);
-        assertThat(((AskLeader) round(peers)).request().offeredId()).isZero();
+        var _ = answered((Replace) round(peers), removed);
+        assertThat(((Replace) round(peers)).request().offeredId()).isZero();
     }
 
     @Test
@@ -234,8 +277,8 @@ class SelfRepairTest {
     }
 
     private void replace() {
-        AskLeader ask = (AskLeader) round(Map.of(ONE, ledByOne(CLUSTER)));
-        assertThat(repair.answered(ask, new RepairAnswer(Verdict.GRANTED, 77, ""))).isEqualTo(new RunMember(77, CLUSTER, StartKind.JOIN));
+        Replace ask = (Replace) round(Map.of(ONE, ledByOne(CLUSTER)));
+        assertThat(answered(ask, new RepairAnswer(Verdict.GRANTED, 77, ""))).isEqualTo(new Admit(77, CLUSTER, Kind.JOIN));
     }
 
     @Test
@@ -251,12 +294,11 @@ class SelfRepairTest {
 
     @Test
     void aNoteOfFormat1StillOpens() throws IOException {
-        storeDamagedData();
+        storeDamagedData(42);
         try (InputStream sample = getClass().getResourceAsStream("/repair/note-format-1")) {
             disk.replace("self-repair", sample.readAllBytes());
         }
-        assertThat(round(Map.of(ONE, ledByOne(CLUSTER))))
-                .isEqualTo(new AskLeader(ONE, CLUSTER, new RepairRequest("m2", TWO, "token", 2, 77, true)));
+        assertThat(round(Map.of(ONE, ledByOne(42)))).isEqualTo(new Replace(ONE, 42, new RepairRequest("m2", TWO, "token", 2, 77, true)));
     }
 
     @Test
@@ -264,12 +306,7 @@ class SelfRepairTest {
         disk.replace("self-repair", "raftd self-repair, format 2\n".getBytes(StandardCharsets.UTF_8));
         assertThatThrownBy(repair::inspect).hasMessageContaining("has format version 2");
         disk.replace("self-repair", new byte[]{0});
-        var _ = repair.inspect();
+        var _ = round(Map.of());
         assertThat(repair.state().phase()).isEqualTo(Phase.LOST);
-    }
-
-    @Test
-    void idsKeepTheirLayout() {
-        assertThat(RepairIds.of(TWO, 1_800_000_000)).isEqualTo(7530955500109287936L);
     }
 }

@@ -1,0 +1,146 @@
+package dev.raftd.server.sim;
+
+import static dev.raftd.server.sim.RepairWorld.SECOND;
+import static dev.raftd.server.sim.RepairWorld.check;
+
+import dev.raftd.server.membership.MemberChange;
+import dev.raftd.server.process.ExitReason;
+import java.util.List;
+import java.util.Optional;
+
+/// Simulates the starts of three members amid power cuts. The seed's lowest three bits select `--self-repair`, `--follow` and an archive.
+///
+/// Without self-repair, a member with the wrong data must refuse to start (`REFUSES`), and an operator then follows its advice. After
+/// each episode, every machine must be a voter with every acknowledged write (`RECOVERY`).
+public final class LifeCycleSimulation {
+    private static final int EPISODES = 3;
+
+    private final RepairWorld world;
+    private final SeededRandom random;
+    private final RepairScene scene;
+    private final boolean repairs;
+    private long lastId = 100;
+
+    private LifeCycleSimulation(RepairWorld world, boolean repairs) {
+        this.world = world;
+        this.repairs = repairs;
+        random = world.random.fork("episodes");
+        scene = new RepairScene(world, random);
+        world.machines.forEach(machine -> machine.repairsItself = repairs);
+    }
+
+    public static SimulationResult run(long seed) {
+        SimulationLogging.disable();
+        RepairWorld world = new RepairWorld(seed, List.of(3), 2 << 10);
+        world.copy = (seed & 2) == 0 ? null : new SimCopy(world);
+        world.backup = (seed & 4) == 0 ? null : new SimBackup(world);
+        try (SimFibers _ = world.copy == null ? null : world.copy.fibers; SimFibers _ = world.backup == null ? null : world.backup.fibers) {
+            return world.run(new LifeCycleSimulation(world, (seed & 1) != 0)::play);
+        }
+    }
+
+    private void play() {
+        scene.write();
+        if (world.copy != null && !repairs) {
+            world.machines.getFirst().listed = 1;
+            growFrom(world.machines.getFirst());
+        }
+        disturb();
+        for (int i = 0; i < EPISODES; i++) {
+            RepairMachine machine = random.pick(world.machines);
+            switch (random.below(world.copy == null ? 4 : 3)) {
+                case 0 -> loseVolume(machine);
+                case 1 -> damageVolume(machine);
+                case 2 -> attachOtherVolume(scene.pick(2));
+                default -> forceNewCluster(machine);
+            }
+            disturb();
+        }
+    }
+
+    private void disturb() {
+        scene.disturb(List.of());
+        scene.recover();
+    }
+
+    private void loseVolume(RepairMachine machine) {
+        machine.replaceVolume(new SimDisk());
+        // a member that lists only itself has no peer that could reveal the loss
+        machine.joins |= machine.listed == 1;
+        machine.listed = world.machines.size();
+        replaceAfter("data_missing", machine);
+    }
+
+    private void damageVolume(RepairMachine machine) {
+        machine.stop();
+        machine.disk().replace("identity", new byte[]{1});
+        replaceAfter("corrupt", machine);
+    }
+
+    private void attachOtherVolume(List<RepairMachine> pair) {
+        RepairMachine machine = pair.getFirst();
+        machine.stop();
+        SimDisk own = machine.disk().copy();
+        machine.replaceVolume(pair.getLast().disk().copy());
+        expectRefusal("other_member", machine);
+        machine.replaceVolume(own);
+    }
+
+    private void forceNewCluster(RepairMachine survivor) {
+        // the survivor takes part in every commit from here on, so its log has all acknowledged writes
+        random.pick(othersThan(survivor)).stop();
+        scene.pass(5 * SECOND);
+        othersThan(survivor).forEach(lost -> lost.replaceVolume(new SimDisk()));
+        survivor.stop();
+        world.beginHistory(random.between(1, Long.MAX_VALUE - 1));
+        survivor.forcesNewCluster = true;
+        growFrom(survivor);
+    }
+
+    private void growFrom(RepairMachine first) {
+        first.disk().crashAt(first.disk().operations() + random.scaled(1, 200));
+        first.start();
+        scene.await("its first member", () -> first.member() != null);
+        first.forcesNewCluster = false;
+        if (!repairs) {
+            othersThan(first).forEach(added -> admit(added, new MemberChange.Add(++lastId, added.url, false)));
+        }
+    }
+
+    private void replaceAfter(String code, RepairMachine machine) {
+        if (!repairs) {
+            expectRefusal(code, machine);
+            machine.replaceVolume(new SimDisk());
+            admit(machine, new MemberChange.Replace(machine.id, ++lastId, machine.url));
+        }
+    }
+
+    private void expectRefusal(String code, RepairMachine machine) {
+        machine.lastExit = null;
+        machine.start();
+        scene.pass(2 * SECOND);
+        check(Optional.ofNullable(machine.lastExit).map(ExitReason::code).equals(Optional.of(code)), "REFUSES",
+                machine.name + " does not exit with " + code);
+    }
+
+    /// The new member is started before the change is committed, and exits until then.
+    private void admit(RepairMachine machine, MemberChange change) {
+        machine.id = lastId;
+        machine.joins = true;
+        machine.listed = world.machines.size();
+        machine.disk().crashAt(machine.disk().operations() + random.scaled(1, 100));
+        machine.start();
+        scene.await("the new member " + machine.name, () -> {
+            for (RepairMember member : world.running()) {
+                if (member.replica.view().leads() && !member.replica.view().isMember(machine.id)) {
+                    member.replica.requests().change(change, false, _ -> {});
+                }
+            }
+            return world.running().stream().anyMatch(member -> member.id == machine.id && member.replica.isReady());
+        });
+    }
+
+    private List<RepairMachine> othersThan(RepairMachine machine) {
+        return world.machines.stream().filter(other -> !other.equals(machine)).toList();
+    }
+}

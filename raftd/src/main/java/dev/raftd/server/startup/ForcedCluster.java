@@ -1,0 +1,62 @@
+package dev.raftd.server.startup;
+
+import dev.raftd.server.archive.ArchiveSettings;
+import dev.raftd.server.archive.ArchiveTarget;
+import dev.raftd.server.recovery.ArchiveComparison;
+import dev.raftd.server.recovery.Founders;
+import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.recovery.SingleMemberCluster;
+import dev.raftd.server.recovery.Survivor;
+import dev.raftd.server.recovery.TargetDirectory;
+import dev.raftd.server.repair.KeptCopies;
+import dev.raftd.server.storage.RealDisk;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Carries out `--force-new-cluster` on a real data directory.
+record ForcedCluster(Path dir) {
+    private static final Logger LOG = LoggerFactory.getLogger(ForcedCluster.class);
+
+    boolean hasUnfinishedSwap() {
+        return dir.getParent() != null
+                && RealDisk.exists(dir.resolveSibling(SingleMemberCluster.beside(String.valueOf(dir.getFileName()))));
+    }
+
+    void finish() throws RecoveryException {
+        if (hasUnfinishedSwap()) {
+            SingleMemberCluster.finishBeside(RealDisk.open(Objects.requireNonNull(dir.getParent())), String.valueOf(dir.getFileName()),
+                    RealDisk.exists(dir.resolve("identity")));
+        } else {
+            log(SingleMemberCluster.finish(RealDisk.open(dir), Founders.newClusterId(), TargetDirectory.now()));
+        }
+    }
+
+    void make(@Nullable ArchiveSettings archive) throws RecoveryException {
+        if (archive != null) {
+            compareWith(archive.target());
+        }
+        log(SingleMemberCluster.make(RealDisk.open(dir), Founders.newClusterId(), TargetDirectory.now()));
+    }
+
+    /// Only warns: scripts rely on the flag, and the archive keeps the writes that the log lacks.
+    private void compareWith(ArchiveTarget archive) throws RecoveryException {
+        try (Survivor member = Survivor.open(dir.toString(), RealDisk.openReadOnly(dir))) {
+            if (member.isUsable() && !SingleMemberCluster.isAlone(member)) {
+                ArchiveComparison comparison = ArchiveComparison.of(member, false, archive);
+                LOG.warn("--force-new-cluster: {}{}", comparison.text(), comparison.mayLoseWrites()
+                        ? "; the new cluster may lack acknowledged writes; " + ArchiveComparison.next(comparison, "")
+                        : "");
+            }
+        }
+    }
+
+    private static void log(@Nullable String formerData) {
+        if (formerData != null) {
+            LOG.warn("created a new cluster with this member only; the old cluster's data is in {}; to delete it: {}", formerData,
+                    KeptCopies.deleteCommand(formerData));
+        }
+    }
+}

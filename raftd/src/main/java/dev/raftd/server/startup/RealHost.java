@@ -1,0 +1,225 @@
+package dev.raftd.server.startup;
+
+import dev.raftd.api.MembersResponse;
+import dev.raftd.server.archive.ArchiveFinding;
+import dev.raftd.server.process.ExitReason;
+import dev.raftd.server.process.ProcessExit;
+import dev.raftd.server.process.UnavailableException;
+import dev.raftd.server.process.UsageException;
+import dev.raftd.server.recovery.EtcdDataDir;
+import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.repair.PeerState;
+import dev.raftd.server.repair.RepairAnswer;
+import dev.raftd.server.settings.Address;
+import dev.raftd.server.settings.ClusterConfig;
+import dev.raftd.server.settings.InitialCluster;
+import dev.raftd.server.settings.MemberConfig;
+import dev.raftd.server.source.SourceDialer;
+import dev.raftd.server.storage.Disk;
+import dev.raftd.server.storage.RealDisk;
+import dev.raftd.server.tls.MemberTls;
+import dev.raftd.server.transport.ClusterClient;
+import dev.raftd.server.transport.FanOut.PeerAnswer;
+import dev.raftd.server.transport.FanOut;
+import dev.raftd.server.transport.PeerDialer;
+import dev.raftd.server.transport.RepairClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Gives a start its files, sockets and time. Confined to the thread that starts the member, except for [#states].
+public final class RealHost implements StartHost {
+    private static final Duration PAUSE = Duration.ofMillis(300);
+    private static final int CONNECT_MILLIS = 500;
+    /// A member that accepts the connection is running, and must not count as absent because it or this process is slow.
+    private static final int RESPONSE_MILLIS = 15_000;
+    private static final int JOIN_TIMEOUT_MILLIS = 3_000;
+    /// Also covers slow name servers.
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
+
+    public final MemberConfig config;
+    public final MemberTls tls;
+    public final PeerDialer dialer;
+    public final SourceDialer source;
+    public final ListenAddresses addresses;
+    private final Path dir;
+    private final Options options;
+    private final RepairSurvey survey;
+    private final WaitingMember waiting;
+
+    /// The settings that matter only before the member runs.
+    ///
+    /// @param walDir the value of etcd's `--wal-dir`
+    public record Options(boolean forcesNewCluster, boolean hasDefaultDirectory, @Nullable Path walDir) {}
+
+    /// Reads the certificates, and the source's password.
+    public RealHost(MemberConfig config, Options options) throws UsageException {
+        this.config = config;
+        this.options = options;
+        dir = config.storage().dataDir();
+        tls = config.security().openTls();
+        dialer = new PeerDialer(tls.peer());
+        addresses = new ListenAddresses(config, tls);
+        survey = new RepairSurvey(dialer);
+        waiting = new WaitingMember(addresses, dialer);
+        try {
+            source = new SourceDialer(config.follow(), config.openSourceTls(), () -> RealDisk.open(dir));
+        } catch (UsageException e) {
+            report(config.cluster(), e);
+            throw e;
+        }
+    }
+
+    public StartSettings settings() {
+        return new StartSettings(config.cluster(), dir, config.listeners().peers().getFirst().url(), config.follow().urls(),
+                options.forcesNewCluster);
+    }
+
+    @Override
+    public Surroundings surroundings() {
+        // release cf918151 read `data-dir: null` and an empty ETCD_NAME literally
+        boolean mayBeMisplaced = options.hasDefaultDirectory && config.cluster().named() != null && !RealDisk.exists(dir);
+        Path misplaced = Stream.of("null", "~", ".etcd").map(name -> Path.of(name).toAbsolutePath())
+                .filter(other -> mayBeMisplaced && RealDisk.exists(other.resolve("identity"))).findFirst().orElse(null);
+        return new Surroundings(misplaced, new ForcedCluster(dir).hasUnfinishedSwap(),
+                EtcdDataDir.describe(dir, options.walDir, restoreOptions()));
+    }
+
+    /// The options with which `raftd restore` creates this member.
+    private EtcdDataDir.RestoreOptions restoreOptions() {
+        ClusterConfig.NamedMember named = config.cluster().named();
+        Map<?, Address> members = named == null ? config.cluster().peers() : named.initial().urls();
+        String list = members.entrySet().stream().map(e -> e.getKey() + "=" + e.getValue().url()).collect(Collectors.joining(","));
+        List<String> words = new ArrayList<>(List.of(named == null ? "--id" : "--name", config.cluster().launch().key()));
+        if (named == null) {
+            words.addAll(members.isEmpty() ? List.of() : List.of("--peers", list));
+        } else if (named.initial().isListed()) {
+            words.addAll(List.of("--initial-cluster", list, "--initial-cluster-token=" + config.cluster().token()));
+        } else if (named.advertised() != null) {
+            words.addAll(List.of(InitialCluster.ADVERTISE, named.advertised().url()));
+        }
+        return new EtcdDataDir.RestoreOptions(words, Math.max(1, members.size()), config.listeners().advertised().getFirst().url());
+    }
+
+    @Override
+    public @Nullable Disk existingDirectory() {
+        return RealDisk.exists(dir) ? RealDisk.openReadOnly(dir) : null;
+    }
+
+    @Override
+    public Disk directory() throws UsageException {
+        Disk disk = RealDisk.open(dir);
+        addresses.selfSign(disk);
+        return disk;
+    }
+
+    @Override
+    public void requireUsablePorts() throws UsageException, UnavailableException {
+        addresses.requireUsable();
+        // another mistake that must not cost an import or a repair
+        Optional.ofNullable(config.recording().directory()).ifPresent(RealDisk::open);
+    }
+
+    @Override
+    public List<PeerAnswer<String, MembersResponse>> members(StartPlan.AskMembers question) throws InterruptedException {
+        if (!question.isFirstEnough()) {
+            return FanOut.ask(question.urls(), LOOKUP_TIMEOUT, url -> ClusterClient.members(dialer, url, CONNECT_MILLIS, RESPONSE_MILLIS));
+        }
+        List<PeerAnswer<String, MembersResponse>> failures = new ArrayList<>();
+        for (String url : question.urls()) {
+            try {
+                return List.of(new PeerAnswer<>(url, ClusterClient.members(dialer, url, JOIN_TIMEOUT_MILLIS), null));
+            } catch (IOException e) {
+                failures.add(new PeerAnswer<>(url, null, e));
+            }
+        }
+        return failures;
+    }
+
+    @Override
+    public Map<String, PeerState> states(List<String> urls, long id) throws InterruptedException {
+        return survey.ask(urls, id);
+    }
+
+    @Override
+    public ArchiveFinding archive() throws InterruptedException {
+        return waiting.advisor().archive(PAUSE);
+    }
+
+    @Override
+    public Quiet quiet() {
+        return waiting.quiet();
+    }
+
+    @Override
+    public RepairAnswer askLeader(StartPlan.Replace ask) {
+        try {
+            return RepairClient.ask(dialer, ask.leaderUrl(), ask.request(), RepairSurvey.REQUEST_MILLIS);
+        } catch (IOException e) {
+            return RepairAnswer.waiting("the leader at " + ask.leaderUrl() + " does not answer: " + e.getMessage());
+        }
+    }
+
+    @Override
+    public void forceNewCluster(boolean hasBegun) throws UsageException, RecoveryException {
+        if (hasBegun) {
+            new ForcedCluster(dir).finish();
+        } else {
+            // an invalid setting must fail before the cluster is replaced
+            addresses.requireCertificates();
+            new ForcedCluster(dir).make(config.backup());
+        }
+    }
+
+    @Override
+    public void importSource(StartPlan.Import plan, @Nullable SelfRepair repair) throws UnavailableException, RecoveryException {
+        if (repair != null) {
+            waiting.importing("connecting to the source", repair);
+        }
+        new SourceImport(config, source, detail -> waiting.importing(detail, repair)).run(plan.id(), plan.peerUrl());
+    }
+
+    @Override
+    public void publish(StartPlan.Wait wait, SelfRepair repair) throws UsageException, UnavailableException {
+        waiting.waits(wait, repair, survey.failures());
+    }
+
+    /// Serves the ports of a removed member until the process is stopped. Call it when the member has closed them and its directory.
+    public void waitAfterRemoval() throws UsageException, UnavailableException {
+        new WaitingMember(addresses, dialer).removed();
+    }
+
+    @Override
+    public void closePorts() {
+        waiting.close();
+    }
+
+    @Override
+    public void pause() throws InterruptedException {
+        Thread.sleep(PAUSE);
+    }
+
+    /// Ports that are in use suggest that the member runs in another process, whose lock this one may have no permission to check.
+    @Override
+    public void report(ClusterConfig cluster, Exception cause) {
+        try {
+            if (!ExitReason.of(cause).code().equals("address_in_use")) {
+                addresses.requireUsable();
+            }
+            exitOf(cluster).reportStartFailure(cause);
+        } catch (UsageException | UnavailableException | RuntimeException e) {
+            cause.addSuppressed(e);
+        }
+    }
+
+    public ProcessExit exitOf(ClusterConfig cluster) {
+        return new ProcessExit(cluster.id(), dir, config.process().removedStatus(), cluster.otherPeerUrls(), dialer);
+    }
+}

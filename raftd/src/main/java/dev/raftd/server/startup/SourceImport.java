@@ -1,0 +1,96 @@
+package dev.raftd.server.startup;
+
+import dev.raftd.api.ArchiveProgress;
+import dev.raftd.server.follow.SourceException;
+import dev.raftd.server.kv.FollowState;
+import dev.raftd.server.kv.KvStore;
+import dev.raftd.server.process.ServiceManager;
+import dev.raftd.server.process.UnavailableException;
+import dev.raftd.server.recovery.CopyImport;
+import dev.raftd.server.recovery.Founders;
+import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.recovery.TargetDirectory;
+import dev.raftd.server.settings.MemberConfig;
+import dev.raftd.server.source.DownloadedSnapshot;
+import dev.raftd.server.source.EtcdSource;
+import dev.raftd.server.source.SourceDialer;
+import dev.raftd.server.storage.Identity;
+import dev.raftd.server.storage.RealDisk;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Creates the data directory of a copy's first member from a snapshot of the source.
+final class SourceImport {
+    private static final Logger LOG = LoggerFactory.getLogger(SourceImport.class);
+    private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /// The download, and the member's own snapshot.
+    private static final int SPACE_FACTOR = 2;
+
+    private final MemberConfig config;
+    private final SourceDialer dialer;
+    private final Consumer<String> waiting;
+    private long loggedNanos = System.nanoTime() - LOG_NANOS;
+
+    /// @param waiting receives the progress, from the first bytes on
+    SourceImport(MemberConfig config, SourceDialer dialer, Consumer<String> waiting) {
+        this.config = config;
+        this.dialer = dialer;
+        this.waiting = waiting;
+    }
+
+    /// Checks every URL while an operator is there to correct it. Prefers a follower, to spare the source's leader.
+    private EtcdSource connect() throws SourceException {
+        EtcdSource chosen = null;
+        for (String url : config.follow().urls()) {
+            EtcdSource member = dialer.connect(url, chosen == null ? 0 : chosen.facts().clusterId());
+            EtcdSource unused = chosen != null && chosen.facts().isLeader() ? chosen : member;
+            chosen = chosen == null || chosen.facts().isLeader() ? member : chosen;
+            if (!unused.equals(chosen)) {
+                unused.close();
+            }
+        }
+        return Objects.requireNonNull(chosen);
+    }
+
+    void run(long id, String peerUrl) throws UnavailableException, RecoveryException {
+        Path dir = config.storage().dataDir();
+        try (EtcdSource source = connect()) {
+            Consumer<ArchiveProgress> progress = step -> report(source.url(), step);
+            long startMillis = System.currentTimeMillis();
+            // afterwards, the member's snapshot has everything that was complete at this time
+            var _ = source.revision();
+            try (DownloadedSnapshot snapshot = source.snapshot(SPACE_FACTOR, progress)) {
+                progress.accept(new ArchiveProgress("reading", 0, 0));
+                KvStore store = CopyImport.store(snapshot.file(), source.url(), config.storage().size().indexBytesMax());
+                // a snapshot has no cluster id
+                long revision = source.revision();
+                FollowState.Contact contact = new FollowState.Contact(source.facts().clusterId(), config.follow().urls(),
+                        System.currentTimeMillis(), revision, startMillis);
+                long clusterId = new SecureRandom().nextLong(1, Long.MAX_VALUE);
+                CopyImport.found(store, contact, new TargetDirectory(dir.toString(), () -> RealDisk.open(dir),
+                        Founders.alone(new Identity(id, clusterId), peerUrl).asSeed(clusterId), new TargetDirectory.RevisionBump(0, false),
+                        TargetDirectory.now()), progress);
+                LOG.info("imported revision {} of cluster {} from {}", store.revision(), Identity.hex(contact.clusterId()), source.url());
+            }
+        } catch (SourceException e) {
+            throw new UnavailableException("source_unavailable", "--follow: " + e.detail());
+        }
+    }
+
+    private void report(String url, ArchiveProgress step) {
+        String detail = "importing the snapshot of " + url + ": " + step.text();
+        waiting.accept(detail);
+        if (System.nanoTime() - loggedNanos >= LOG_NANOS) {
+            loggedNanos = System.nanoTime();
+            LOG.info("{}", detail);
+            ServiceManager.status(detail);
+            // the unit's timeout is meant for an ordinary start
+            ServiceManager.notify("EXTEND_TIMEOUT_USEC=" + TimeUnit.MINUTES.toMicros(15));
+        }
+    }
+}

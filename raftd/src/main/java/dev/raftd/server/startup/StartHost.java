@@ -1,0 +1,85 @@
+package dev.raftd.server.startup;
+
+import dev.raftd.api.MembersResponse;
+import dev.raftd.server.archive.ArchiveFinding;
+import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.process.UnavailableException;
+import dev.raftd.server.process.UsageException;
+import dev.raftd.server.recovery.EtcdDataDir;
+import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.repair.PeerState;
+import dev.raftd.server.repair.RepairAnswer;
+import dev.raftd.server.replica.Bootstrap;
+import dev.raftd.server.settings.ClusterConfig;
+import dev.raftd.server.storage.Disk;
+import dev.raftd.server.storage.Identity;
+import dev.raftd.server.storage.Recovery;
+import dev.raftd.server.transport.FanOut.PeerAnswer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The machine on which a member starts: the real one, or a simulated one. It decides nothing. Its methods block.
+public interface StartHost {
+    /// What other programs and earlier releases have left.
+    ///
+    /// @param misplaced         where release cf918151 has put the default data directory, if that is missing
+    /// @param hasUnfinishedSwap whether that release has left the result of `--force-new-cluster` beside the directory
+    record Surroundings(@Nullable Path misplaced, boolean hasUnfinishedSwap, EtcdDataDir.@Nullable Finding etcd) {}
+
+    /// For how long the peer port of a waiting member has been open without a running member connecting, and whether one ever did.
+    record Quiet(long millis, boolean hasSeenStream) {}
+
+    /// One attempt to run the member. The methods are called in this order, until one fails.
+    interface Attempt {
+        Recovery.Recovered open(Identity identity) throws UsageException;
+
+        /// Counts the start, and creates the replica.
+        StoreState load(Bootstrap bootstrap);
+
+        StoreState replay() throws UsageException, UnavailableException;
+
+        void serve();
+
+        /// Undoes the earlier steps, and reports the cause to the other members.
+        void abort(Exception cause);
+    }
+
+    Surroundings surroundings();
+
+    /// For reading; null if the data directory does not exist.
+    @Nullable
+    Disk existingDirectory();
+
+    /// Creates the data directory if it is missing.
+    Disk directory() throws UsageException;
+
+    void requireUsablePorts() throws UsageException, UnavailableException;
+
+    List<PeerAnswer<String, MembersResponse>> members(StartPlan.AskMembers question) throws InterruptedException;
+
+    /// The answers by peer URL, about the member with this id.
+    Map<String, PeerState> states(List<String> urls, long id) throws InterruptedException;
+
+    ArchiveFinding archive() throws InterruptedException;
+
+    Quiet quiet();
+
+    RepairAnswer askLeader(StartPlan.Replace question);
+
+    void forceNewCluster(boolean hasBegun) throws UsageException, RecoveryException;
+
+    /// Serves its progress on the ports.
+    void importSource(StartPlan.Import plan, @Nullable SelfRepair repair) throws UnavailableException, RecoveryException;
+
+    /// Serves the reason for a wait on the ports, until [#closePorts].
+    void publish(StartPlan.Wait wait, SelfRepair repair) throws UsageException, UnavailableException;
+
+    void closePorts();
+
+    void pause() throws InterruptedException;
+
+    /// Tells the other members about a failure that precedes an [Attempt].
+    void report(ClusterConfig cluster, Exception cause);
+}

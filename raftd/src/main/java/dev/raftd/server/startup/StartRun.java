@@ -1,0 +1,203 @@
+package dev.raftd.server.startup;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.raftd.Invariant;
+import dev.raftd.journey.Stage;
+import dev.raftd.raft.Storage;
+import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.process.UsageException;
+import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.repair.RepairNote;
+import dev.raftd.server.replica.Bootstrap;
+import dev.raftd.server.settings.ClusterConfig;
+import dev.raftd.server.startup.StartFacts.Progress;
+import dev.raftd.server.storage.DataDirRewrite;
+import dev.raftd.server.storage.Identity;
+import dev.raftd.server.storage.Recovery;
+import dev.raftd.server.storage.Verdicts;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Carries out one [StartPlan] after another, and collects the facts for the next. Confined to one thread.
+public final class StartRun {
+    private static final Logger LOG = LoggerFactory.getLogger(StartRun.class);
+
+    private final StartHost host;
+    private final Attempts attempts;
+    private StartSettings settings;
+    private Progress progress = Progress.CHECKING;
+    private StartFacts.@Nullable Stage stage;
+    private @Nullable MemberAnswers answers;
+    private @Nullable SelfRepair repair;
+    private StartHost.@Nullable Attempt attempt;
+    private @Nullable Opened opened;
+
+    public interface Attempts {
+        StartHost.Attempt begin(ClusterConfig cluster, @Nullable SelfRepair repair);
+    }
+
+    private record Opened(long clusterId, Storage log, boolean isRestored) {}
+
+    public StartRun(StartSettings settings, StartHost host, Attempts attempts) {
+        this.settings = settings;
+        this.host = host;
+        this.attempts = attempts;
+    }
+
+    /// Returns when the member serves clients, or throws the reason for which it must exit.
+    public void run() throws Exception {
+        StartPlan plan = new StartPlan.ReadDirectory();
+        while (plan != null) {
+            try {
+                plan = carryOut(plan);
+            } catch (Exception e) {
+                if (plan instanceof StartPlan.Refuse) {
+                    throw e;
+                }
+                plan = decide(new StartFacts.Failed(e));
+            }
+        }
+    }
+
+    /// Returns the next plan; null after the last.
+    @Nullable
+    StartPlan carryOut(StartPlan plan) throws Exception {
+        return switch (plan) {
+            case StartPlan.Continue(Identity identity) -> open(identity);
+            case StartPlan.Found(Identity identity) -> open(identity);
+            case StartPlan.Join(Identity identity) -> open(identity);
+            case StartPlan.Import source -> {
+                host.importSource(source, repair);
+                yield repair == null ? readDirectory() : survey();
+            }
+            case StartPlan.Replace request -> decide(repair().answered(request, host.askLeader(request)));
+            case StartPlan.ForceNewCluster(boolean hasBegun) -> {
+                host.forceNewCluster(hasBegun);
+                progress = hasBegun ? progress : Progress.FORCED;
+                yield readDirectory();
+            }
+            case StartPlan.Wait wait -> {
+                host.publish(wait, repair());
+                progress = Progress.WAITING;
+                host.pause();
+                yield survey();
+            }
+            case StartPlan.Refuse(Exception reason) -> {
+                abort(reason);
+                throw reason;
+            }
+            case StartPlan.ReadDirectory _ -> readDirectory();
+            case StartPlan.CheckPorts(List<String> warnings) -> {
+                warnings.forEach(warning -> LOG.warn("{}", warning));
+                host.requireUsablePorts();
+                progress = Progress.CHECKED;
+                yield decide();
+            }
+            case StartPlan.AskMembers question -> {
+                answers = MemberAnswers.of(host.members(question), settings.cluster(), progress == Progress.CHECKING);
+                yield decide();
+            }
+            case StartPlan.Survey _ -> survey();
+            case StartPlan.DiscardImport _ -> {
+                DataDirRewrite.discardUnfinished(host.directory());
+                yield readDirectory();
+            }
+            case StartPlan.TakeId(ClusterConfig cluster) -> {
+                settings = settings.with(cluster);
+                yield decide();
+            }
+            case StartPlan.StoreNote(RepairNote note, StartPlan then) -> {
+                repair().store(note);
+                yield then;
+            }
+            case StartPlan.SetAside(RepairNote note, StartPlan then) -> {
+                repair().setAside(note);
+                yield then;
+            }
+            case StartPlan.Admit admit -> {
+                settings = repair().admit(admit);
+                progress = admit.kind() == StartPlan.Admit.Kind.JOIN ? Progress.REPLACED : Progress.ADMITTED;
+                yield readDirectory();
+            }
+            case StartPlan.Retry(Exception cause) -> {
+                abort(cause);
+                progress = Progress.CHECKED;
+                settings = repair().retry(cause);
+                host.pause();
+                yield survey();
+            }
+            case StartPlan.LoadStore(Bootstrap bootstrap) -> load(bootstrap, requireNonNull(opened));
+            case StartPlan.Replay _ ->
+                decide(new StartFacts.ReplayedStore(requireNonNull(opened).clusterId, requireNonNull(attempt).replay()));
+            case StartPlan.Serve(List<String> warnings) -> {
+                warnings.forEach(warning -> LOG.warn("{}", warning));
+                requireNonNull(attempt).serve();
+                yield null;
+            }
+        };
+    }
+
+    private StartPlan decide(StartFacts.Stage next) {
+        stage = next;
+        answers = null;
+        return decide();
+    }
+
+    private StartPlan decide() {
+        return StartPlan.of(new StartFacts(settings, progress, requireNonNull(stage), answers));
+    }
+
+    private StartPlan readDirectory() throws UsageException, RecoveryException {
+        host.closePorts();
+        return decide(DirectoryFacts.read(settings, host, progress.compareTo(Progress.CHECKED) >= 0));
+    }
+
+    private StartPlan survey() throws UsageException, InterruptedException {
+        return decide(repair().survey(host));
+    }
+
+    private SelfRepair repair() throws UsageException {
+        if (repair == null) {
+            repair = new SelfRepair(settings, host.directory());
+        }
+        return repair;
+    }
+
+    private StartPlan open(Identity identity) throws UsageException {
+        Invariant.check(attempt == null && identity.memberId() == settings.id(), "member %d is opened twice, or for another id",
+                settings.id());
+        attempt = attempts.begin(settings.cluster(), repair);
+        Recovery.Recovered files = attempt.open(identity);
+        Storage log = files.log();
+        opened = new Opened(identity.clusterId(), log, stage instanceof DirectoryFacts found && found.has(DirectoryFacts.Mark.RESTORED));
+        String rollback = files.verdicts().has(Verdicts.Kind.ROLLED_BACK) ? files.verdicts().describe(Verdicts.Kind.ROLLED_BACK) : null;
+        return decide(new StartFacts.OpenLog(identity.clusterId(), log.lastIndex(), log.initialState().hardState(), rollback,
+                repair == null ? 0 : repair.acknowledgedIndex()));
+    }
+
+    private StartPlan load(Bootstrap bootstrap, Opened files) {
+        if (bootstrap.founders().isEmpty() && !settings.cluster().peers().isEmpty()) {
+            LOG.info("--peers is ignored, because the log in {} already contains the members", settings.dir());
+        }
+        if (repair != null) {
+            repair.opened();
+        }
+        StoreState store = requireNonNull(attempt).load(bootstrap);
+        boolean wasAlwaysAlone = !files.isRestored && !settings.cluster().otherListedUrls().isEmpty()
+                && ListRules.wasAlwaysAlone(settings.id(), store, files.log);
+        return decide(new StartFacts.LoadedStore(files.clusterId, store.follow() != null, files.log.lastIndex(), wasAlwaysAlone));
+    }
+
+    private void abort(Exception cause) {
+        host.closePorts();
+        if (attempt == null) {
+            host.report(settings.cluster(), cause);
+        } else {
+            attempt.abort(cause);
+            attempt = null;
+        }
+    }
+}

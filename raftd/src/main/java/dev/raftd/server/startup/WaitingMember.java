@@ -1,0 +1,117 @@
+package dev.raftd.server.startup;
+
+import dev.raftd.api.Outcome;
+import dev.raftd.api.Problem;
+import dev.raftd.api.RecoveryAdvice;
+import dev.raftd.server.process.ServiceManager;
+import dev.raftd.server.process.UnavailableException;
+import dev.raftd.server.process.UsageException;
+import dev.raftd.server.recovery.PrintedCommand;
+import dev.raftd.server.repair.MemberSite;
+import dev.raftd.server.repair.PeerState;
+import dev.raftd.server.storage.RealDisk;
+import dev.raftd.server.transport.PeerDialer;
+import dev.raftd.server.transport.WaitingPorts;
+import dev.raftd.why.CauseCode;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Tells clients, peers and the log why the member does not run yet. The ports open with the first reason.
+final class WaitingMember {
+    private static final Logger LOG = LoggerFactory.getLogger(WaitingMember.class);
+    /// An empty member that does not count towards the founding of a cluster.
+    private static final PeerState ALONE = new PeerState(PeerState.Phase.LOST, 0, List.of(), null, 0);
+
+    private final ListenAddresses addresses;
+    private final PeerDialer dialer;
+    private final Path dir;
+    private @Nullable RecoveryAdvisor advisor;
+    private @Nullable WaitingPorts ports;
+    private String lastReport = "";
+
+    WaitingMember(ListenAddresses addresses, PeerDialer dialer) {
+        this.addresses = addresses;
+        this.dialer = dialer;
+        dir = addresses.config().storage().dataDir();
+    }
+
+    /// Needs the data directory.
+    RecoveryAdvisor advisor() {
+        if (advisor == null) {
+            advisor = new RecoveryAdvisor(addresses.config(), dialer);
+        }
+        return advisor;
+    }
+
+    StartHost.Quiet quiet() {
+        return ports == null ? new StartHost.Quiet(0, false) : new StartHost.Quiet(ports.quietMillis(), ports.hasSeenStream());
+    }
+
+    /// @param silent why members did not answer
+    void waits(StartPlan.Wait wait, SelfRepair repair, String silent) throws UsageException, UnavailableException {
+        StartFacts.Round round = repair.round();
+        CauseCode code = wait.isMajorityLost() ? CauseCode.MAJORITY_LOST : CauseCode.REPAIR_WAITING;
+        String detail = "the data directory of " + round.plan().name() + " is " + repair.condition() + ", and " + wait.detail();
+        boolean areAllWaiting = round.peers().size() == round.plan().others().size()
+                && round.peers().values().stream().noneMatch(peer -> peer.phase() == PeerState.Phase.RUNNING);
+        boolean waitsForArchive = repair.condition().equals(MemberSite.EMPTY) && areAllWaiting && !round.mayFound();
+        if (waitsForArchive) {
+            detail += "; once an archive can be read, 'raftctl why' prints the commands that restore it; only "
+                    + "to give up any earlier data and start an empty cluster, run this on each waiting member, with its directory: "
+                    + PrintedCommand.join("raftd", "recover", "start-empty", dir.toString());
+        }
+        PeerState state = stateOf(repair);
+        boolean needsOperator = waitsForArchive || (wait.isMajorityLost() && repair.needsArchive(round.peers()));
+        serve(state, code, detail,
+                needsOperator ? advisor().advice(advisor().script(round.plan().peerUrl(), state, round.peers()), round.archive()) : null);
+        if (!detail.equals(lastReport)) {
+            lastReport = detail;
+            if (wait.isMajorityLost()) {
+                LOG.error("self-repair: {}: {}; {}{}", code, detail, code.next(), silent);
+            } else {
+                LOG.info("self-repair: {}{}", detail, silent);
+            }
+            ServiceManager.status(detail);
+        }
+    }
+
+    void importing(String detail, @Nullable SelfRepair repair) {
+        try {
+            serve(repair == null ? ALONE : stateOf(repair), CauseCode.IMPORTING, detail, null);
+        } catch (UsageException | UnavailableException e) {
+            // the start reports it again after the import, which is then not repeated
+            LOG.warn("{}", e.getMessage());
+        }
+    }
+
+    void removed() throws UsageException, UnavailableException {
+        serve(ALONE, CauseCode.REPAIR_WAITING, SelfRepairRules.REMOVED_UNTIL_RESTART, null);
+        LOG.warn("self-repair: {}", SelfRepairRules.REMOVED_UNTIL_RESTART);
+        ServiceManager.finalStatus(SelfRepairRules.REMOVED_UNTIL_RESTART);
+    }
+
+    private PeerState stateOf(SelfRepair repair) {
+        return repair.state().withSite(advisor().site(repair.condition()));
+    }
+
+    private void serve(PeerState state, CauseCode code, String detail, @Nullable RecoveryAdvice advice)
+            throws UsageException, UnavailableException {
+        Problem problem = Problem.of(503, code.toString(), detail, Outcome.NOT_APPLIED, code.next());
+        if (ports == null) {
+            ports = new WaitingPorts(state, problem);
+            addresses.selfSign(RealDisk.open(dir));
+            addresses.bind(ports::port);
+        }
+        ports.publish(state, problem, advice);
+    }
+
+    void close() {
+        if (ports != null) {
+            ports.close();
+            ports = null;
+        }
+    }
+}
