@@ -206,6 +206,14 @@ final class ArchitectureTest {
             .because("the decision depends only on the leader's state, not on a clock, disk or network");
 
     @ArchTest
+    static final ArchRule theDecisionOfAStartHasNoIo = noClasses().that().haveNameMatching(".*\\.startup\\.\\w*(Rules|Plan)(\\$.*)?")
+            .should().dependOnClassesThat()
+            .haveNameMatching(".*\\.(Disk|RealDisk|DataDir\\w*|StartHost|SelfRepair|PeerDialer|System|Thread|Instant|Logger)")
+            .orShould().callMethodWhere(DescribedPredicate.describe("it looks up host names",
+                    call -> call.getName().matches("isSameAs|requireOwnUrl|requireSelfInPeers")))
+            .because("the same facts must give the same start, in the daemon and in the simulation");
+
+    @ArchTest
     static final ArchRule theDriverOfACopyHasNoIo = onlyDependOn(SERVER + ".follow", SERVER + ".follow", SERVER + ".kv", SERVER + ".mvcc",
             SERVER + ".reply", SERVER + ".task", "dev.raftd.api", "java.util.concurrent..", "org.slf4j")
             .because("it decides when a copy stops and takes over, so the simulation must run it");
@@ -242,7 +250,7 @@ final class ArchitectureTest {
     static final ArchRule simulatedCodeReadsNoClock = noClasses()
             .that(resideInAnyPackage("dev.raftd.node", "dev.raftd.recording", SERVER + ".storage", SERVER + ".replica",
                     SERVER + ".membership", SERVER + ".inspect", SERVER + ".journey",
-                    SERVER + ".incarnation", SERVER + ".follow", SERVER + ".check", SERVER + ".sim"))
+                    SERVER + ".incarnation", SERVER + ".follow", SERVER + ".task", SERVER + ".check", SERVER + ".sim"))
             .and().haveNameNotMatching(".*\\.ReplicaThreads(\\$.*)?")
             .should().callMethod(System.class, "nanoTime")
             .orShould().callMethod(System.class, "currentTimeMillis")

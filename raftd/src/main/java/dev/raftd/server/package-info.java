@@ -1,7 +1,7 @@
 /// The daemon's wiring: connects the components, and starts and stops them in one order.
 ///
-///     start ──> files ── components ── ports ── threads ── checks ── clients
-///               files ── components ── ports ── threads ── checks ── clients <── stop
+///     start ──> files ── components ── ports ── threads ── tasks ── clients
+///               files ── components ── ports ── threads ── tasks ── clients <── stop
 ///
 /// 1. A signal, a removal and a failed start undo the same steps, in reverse order.
 /// 2. This package decides nothing. `startup` decides how a member starts, and `upkeep` has its periodic work.

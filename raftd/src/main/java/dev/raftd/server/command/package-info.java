@@ -1,6 +1,6 @@
 /// The daemon's command line: one class per command, and the mapping from errors to exit statuses.
 ///
-///     Main ── raftd start, etcd ────> settings ──> start checks ──> Raftd.run
+///     Main ── raftd start, etcd ────> settings ──>  Raftd.run
 ///        ├─── raftd config check ───> settings, without a start
 ///        ├─── raftd log ────────────> storage: reads the log on disk
 ///        ├─── raftd recover, restore > recovery: creates a new cluster from data directories or a backup

@@ -65,9 +65,6 @@ public final class LifeCycleSimulation {
 
     private void loseVolume(RepairMachine machine) {
         machine.replaceVolume(new SimDisk());
-        // a member that lists only itself has no peer that could reveal the loss
-        machine.joins |= machine.listed == 1;
-        machine.listed = world.machines.size();
         replaceAfter("data_missing", machine);
     }
 
@@ -104,6 +101,9 @@ public final class LifeCycleSimulation {
         first.forcesNewCluster = false;
         if (!repairs) {
             othersThan(first).forEach(added -> admit(added, new MemberChange.Add(++lastId, added.url, false)));
+            // with a founder's options, it would start another cluster after losing its volume
+            first.joins = true;
+            first.listed = world.machines.size();
         }
     }
 

@@ -82,6 +82,7 @@ record DirectoryRules(StartSettings settings, DirectoryFacts directory, @Nullabl
             if (answers == null) {
                 return MemberAnswers.askToJoin(cluster);
             }
+            var _ = answers.first();
             if (answers.idsAtOwnUrl().size() != 1) {
                 String url = named.initial().listedUrl(cluster.name()).url();
                 throw new UnavailableException("not_a_member", "the cluster has no member with the peer URL " + url

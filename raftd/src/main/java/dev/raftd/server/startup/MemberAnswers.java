@@ -22,7 +22,7 @@ record MemberAnswers(List<PeerAnswer<String, MembersResponse>> all, List<Long> i
     static MemberAnswers of(List<PeerAnswer<String, MembersResponse>> all, ClusterConfig cluster, boolean needsId)
             throws UsageException, UnavailableException {
         MemberAnswers answers = new MemberAnswers(all, List.of());
-        if (!needsId) {
+        if (!needsId || all.stream().allMatch(answer -> answer.value() == null)) {
             return answers;
         }
         Address ownUrl = Objects.requireNonNull(cluster.named()).initial().listedUrl(cluster.name());
@@ -39,7 +39,7 @@ record MemberAnswers(List<PeerAnswer<String, MembersResponse>> all, List<Long> i
         return new StartPlan.AskMembers(cluster.join().stream().map(Address::url).toList(), true);
     }
 
-    private MembersResponse first() throws UnavailableException {
+    MembersResponse first() throws UnavailableException {
         List<String> failures = new ArrayList<>();
         for (var answer : all) {
             if (answer.value() != null) {

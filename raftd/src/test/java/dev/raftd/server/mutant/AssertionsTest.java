@@ -63,8 +63,8 @@ final class AssertionsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"archive/Archiver | claim.register(); | dev.raftd.InvariantError",
-            "upkeep/CopyThreads | public void startIfNeeded() { | dev.raftd.InvariantError",
-            "Raftd | entry.warnAboutList(replica.view().store()); | IllegalStateException"})
+            "upkeep/TaskTable | private long startCopy() { | dev.raftd.InvariantError",
+            "Raftd | void serve() { | IllegalStateException", "Raftd | void serve() { | StackOverflowError"})
     void theProcessExitsWithTheReason(String type, String place, String thrown, @TempDir Path dir) throws Exception {
         Mutant.Edit edit = new Mutant.Edit("raftd/src/main/java/dev/raftd/server/" + type + ".java", place,
                 place + " if (true) { throw new " + thrown + "(\"thrown by the test\"); }");

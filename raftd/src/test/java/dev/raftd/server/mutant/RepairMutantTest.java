@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.server.sim.BackupSimulation;
 import dev.raftd.server.sim.FollowSimulation;
+import dev.raftd.server.sim.LifeCycleSimulation;
 import dev.raftd.server.sim.RepairSimulation;
 import dev.raftd.server.sim.SimulationResult;
 import dev.raftd.server.sim.SwitchSimulation;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/// Tests the simulations of self-repair, of the backup, of a copy and of its switch: they must find each deliberate bug, by the invariant
+/// Tests the simulations of starts, self-repair, the backup, a copy and its switch: they must find each deliberate bug, by the invariant
 /// that the bug breaks.
 @Tag("full")
 @Tag("soak-mutants")
@@ -89,6 +90,14 @@ class RepairMutantTest {
             Map.entry("trustsAListedFence", new Expected("FENCED_AGAIN", 16)),
             Map.entry("ignoresNewUsers", new Expected("COMPLETE", 1)));
 
+    private static final Map<String, Expected> EXPECTED_OF_STARTS = Map.of(
+            "foundsAgainOnAnEmptyVolume", new Expected("ID_REUSED", 1),
+            "joinsAgainOnAnEmptyVolume", new Expected("ID_REUSED", 1),
+            "importsInsteadOfJoining", new Expected("ONE_IMPORT", 1),
+            "takesTheIdOfAnyVolume", new Expected("REFUSES", 1),
+            "forgetsAnInterruptedForce", new Expected("NO_BUG", 1),
+            "keepsAnInterruptedImport", new Expected("NO_BUG", 1));
+
     /// Returns the violated invariant of a seed, or an empty string. Its interface uses only JDK types, which all class loaders share.
     public static final class RepairSeedRunner implements LongFunction<String> {
         @Override
@@ -120,6 +129,19 @@ class RepairMutantTest {
             SimulationResult.Violation violation = SwitchSimulation.run(seed).violation();
             return violation == null ? "" : violation.invariant();
         }
+    }
+
+    public static final class StartSeedRunner implements LongFunction<String> {
+        @Override
+        public String apply(long seed) {
+            SimulationResult.Violation violation = LifeCycleSimulation.run(seed).violation();
+            return violation == null ? "" : violation.invariant();
+        }
+    }
+
+    @TestFactory
+    Stream<DynamicTest> everyMutantOfAStartIsFound() throws IOException {
+        return tests("life-cycle-mutants.txt", new StartSeedRunner(), EXPECTED_OF_STARTS);
     }
 
     @TestFactory
