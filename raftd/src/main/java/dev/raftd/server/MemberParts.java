@@ -18,11 +18,11 @@ import dev.raftd.server.inspect.Inspector;
 import dev.raftd.server.memory.Budgets;
 import dev.raftd.server.memory.MemoryPlan;
 import dev.raftd.server.net.HttpConfig;
+import dev.raftd.server.process.ProcessExit;
 import dev.raftd.server.process.ProcessMetrics;
 import dev.raftd.server.recording.RecordingWriter;
 import dev.raftd.server.replica.ArchivedReplica;
 import dev.raftd.server.replica.Bootstrap;
-import dev.raftd.server.replica.FatalHandler;
 import dev.raftd.server.replica.FollowingReplica;
 import dev.raftd.server.replica.Replica.FlightRecording;
 import dev.raftd.server.replica.Replica;
@@ -78,7 +78,7 @@ final class MemberParts {
     ///
     /// @param onRemoved called on the raft loop when a removed member may stop
     /// @param onLevel   called in the background with a new format level
-    record Outputs(AuditLog audit, @Nullable RecordingWriter recordings, FatalHandler exit, Runnable onRemoved, IntConsumer onLevel) {}
+    record Outputs(AuditLog audit, @Nullable RecordingWriter recordings, ProcessExit exit, Runnable onRemoved, IntConsumer onLevel) {}
 
     MemberParts(ComponentConfigs configs, MemberFiles files, SnapshotPreload preload, Bootstrap bootstrap, RealHost host, Outputs outputs) {
         this.configs = configs;
@@ -137,6 +137,7 @@ final class MemberParts {
     private HttpTransport createTransport(Replica receiver, MemberFiles files, PeerDialer dialer) {
         transport = new HttpTransport(configs.transport(), dialer, receiver, new SnapshotFiles(files.recovered().snapshots()),
                 peerView(receiver), files.knownPeers(), registry);
+        outputs.exit.onTransportCreated(transport::peerUrls, transport::disconnect);
         return transport;
     }
 

@@ -121,7 +121,6 @@ public final class Raftd implements StartHost.Attempt {
         MemberFiles files = MemberFiles.start(data.dir, data.recovered, new SecureRandom()::nextLong);
         started.add(files.peerFile());
         MemberParts parts = new MemberParts(data.configs, files, data.preload, bootstrap, host, data.outputs);
-        exit.onTransportCreated(parts.transport()::peerUrls, parts.transport()::disconnect);
         HistoryFiles history = new HistoryFiles(data.dir, parts.replica.inspection().savedRecords());
         history.restore();
         atStop(history::save);

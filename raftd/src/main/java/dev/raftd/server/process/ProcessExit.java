@@ -87,7 +87,7 @@ public final class ProcessExit implements FatalHandler {
             try {
                 store.accept(cause);
             } catch (StorageException e) {
-                LOG.warn("self-repair: {}", e.getMessage());
+                LOG.warn("the next start cannot know why this one ended: {}", e.getMessage());
             }
         };
     }

@@ -90,7 +90,7 @@ public final class EtcdDataDir {
     ///
     /// @param isInDirectory  false if there is only a log in `--wal-dir`
     /// @param isBesideMember whether the directory also has data of raftd
-    /// @param advice         explains how to continue with either
+    /// @param advice         has the commands that let a member start
     public record Finding(boolean isInDirectory, boolean isBesideMember, boolean isNewer, RecoveryException advice) {}
 
     /// Returns null if there is no data of etcd. Changes nothing.

@@ -18,6 +18,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// What a start finds before it opens the data directory.
@@ -69,7 +70,7 @@ record DirectoryFacts(Set<Mark> marks, StartHost.Surroundings surroundings, @Nul
         } catch (StorageException e) {
             fault = e;
         }
-        boolean usesList = owner == null || settings.cluster().repair() != null;
+        boolean usesList = owner == null || (!isChecked && settings.cluster().repair() != null);
         return new DirectoryFacts(marks, host.surroundings(), owner, fault, founders, origin,
                 usesList ? listFault(settings.cluster()) : null);
     }
@@ -87,11 +88,15 @@ record DirectoryFacts(Set<Mark> marks, StartHost.Surroundings surroundings, @Nul
     private static List<RestoredFounder> founders(Disk root, StartSettings settings) throws RecoveryException, UsageException {
         String text = DataDirRewrite.foundersIfUnstarted(root);
         List<RestoredFounder> founders = new ArrayList<>();
-        for (Founder founder : text == null ? List.<Founder>of() : Founders.parse(text, settings.dir().toString())) {
+        List<Founder> stored = text == null ? List.of() : Founders.parse(text, settings.dir().toString());
+        // a list that repeats the restored URLs must not depend on a name server
+        Predicate<Address> isStored = given -> stored.stream().anyMatch(founder -> given.url().equals(founder.peerUrl()));
+        for (Founder founder : stored) {
             // a single member that was restored without a peer URL matches any
             Address url = founder.peerUrl() == null ? null : Address.parse("peer URL", founder.peerUrl());
             founders.add(new RestoredFounder(founder.id(), founder.peerUrl(),
-                    settings.cluster().addresses().filter(given -> url == null || url.isSameAs(given)).toList()));
+                    settings.cluster().addresses()
+                            .filter(given -> url == null || (isStored.test(given) ? url.equals(given) : url.isSameAs(given))).toList()));
         }
         return founders;
     }

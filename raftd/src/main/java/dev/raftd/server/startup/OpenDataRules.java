@@ -50,7 +50,7 @@ record OpenDataRules(StartSettings settings, @Nullable MemberAnswers answers) {
     }
 
     StartPlan replay(StartFacts.LoadedStore store) throws RecoveryException {
-        // a member of a copy has that state in its first snapshot, or has no entries yet
+        // a member of a copy starts from a snapshot that names the source, or has no entries yet
         if (!settings.sources().isEmpty() && !store.isCopy() && store.lastIndex() > 0) {
             throw notACopy(settings);
         }

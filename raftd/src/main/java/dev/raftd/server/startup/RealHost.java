@@ -34,7 +34,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Gives a start its files, sockets and time. Confined to the thread that starts the member, except for [#states].
+/// Gives a start its files, sockets and time. Confined to the thread that starts the member, except for [#states] and
+/// [#waitAfterRemoval].
 public final class RealHost implements StartHost {
     private static final Duration PAUSE = Duration.ofMillis(300);
     private static final int CONNECT_MILLIS = 500;
@@ -123,7 +124,6 @@ public final class RealHost implements StartHost {
     @Override
     public void requireUsablePorts() throws UsageException, UnavailableException {
         addresses.requireUsable();
-        // another mistake that must not cost an import or a repair
         Optional.ofNullable(config.recording().directory()).ifPresent(RealDisk::open);
     }
 
@@ -210,13 +210,17 @@ public final class RealHost implements StartHost {
     @Override
     public void report(ClusterConfig cluster, Exception cause) {
         try {
-            if (!ExitReason.of(cause).code().equals("address_in_use")) {
-                addresses.requireUsable();
+            addresses.requireUsable();
+        } catch (UsageException | UnavailableException e) {
+            if (isPortInUse(e) && !isPortInUse(cause)) {
+                return;
             }
-            exitOf(cluster).reportStartFailure(cause);
-        } catch (UsageException | UnavailableException | RuntimeException e) {
-            cause.addSuppressed(e);
         }
+        exitOf(cluster).reportStartFailure(cause);
+    }
+
+    private static boolean isPortInUse(Exception failure) {
+        return ExitReason.of(failure).code().equals("address_in_use");
     }
 
     public ProcessExit exitOf(ClusterConfig cluster) {

@@ -20,7 +20,7 @@ public record StartFacts(StartSettings settings, Progress progress, Stage stage,
         FORCED,
         /// The directory fits the settings, and the ports are free.
         CHECKED,
-        /// It serves its ports between the rounds of self-repair.
+        /// It serves its ports, and collects the facts for another round of self-repair.
         WAITING,
         /// Self-repair lets it continue or found.
         ADMITTED,

@@ -42,7 +42,7 @@ public interface StartHost {
 
         void serve();
 
-        /// Undoes the earlier steps, and reports the cause to the other members.
+        /// Undoes the earlier steps, and reports the cause to the other members. After [#replay], it may end the process instead.
         void abort(Exception cause);
     }
 
@@ -52,9 +52,10 @@ public interface StartHost {
     @Nullable
     Disk existingDirectory();
 
-    /// Creates the data directory if it is missing.
+    /// Creates the data directory, and the certificates of `--auto-tls`, if they are missing.
     Disk directory() throws UsageException;
 
+    /// Also creates the directory for recordings, so that a wrong path fails before the data changes.
     void requireUsablePorts() throws UsageException, UnavailableException;
 
     List<PeerAnswer<String, MembersResponse>> members(StartPlan.AskMembers question) throws InterruptedException;

@@ -25,7 +25,7 @@ public sealed interface StartPlan {
     /// Creates the directory of a member that a cluster has added.
     record Join(Identity identity) implements StartPlan {}
 
-    /// Creates the directory of a copy's only member from a snapshot of the source.
+    /// Creates the directory of a copy's first member from a snapshot of the source.
     record Import(long id, String peerUrl) implements StartPlan {}
 
     /// Asks the leader for a new id, in place of any that the member had.
@@ -85,7 +85,7 @@ public sealed interface StartPlan {
 
     record LoadStore(Bootstrap bootstrap) implements StartPlan {}
 
-    /// Connects to the peers, and applies the committed entries.
+    /// Opens the ports, starts the threads, and applies the committed entries.
     record Replay() implements StartPlan {}
 
     record Serve(List<String> warnings) implements StartPlan {}

@@ -156,7 +156,9 @@ public final class StartRun {
     }
 
     private StartPlan survey() throws UsageException, InterruptedException {
-        return decide(repair().survey(host));
+        StartFacts.Round round = repair().survey(host);
+        progress = Progress.CHECKED;
+        return decide(round);
     }
 
     private SelfRepair repair() throws UsageException {

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The lasting failure of a repeated task. Only its start and its end are logged, so that an outage does not fill the log. Thread-safe.
+/// The lasting failure of a repeated task. Its repetitions are not logged, so that an outage does not fill the log. Thread-safe.
 public final class TaskFailure {
     public static final String CRASHED = "an internal error occurred; see the member's log, and report the bug";
     private static final Logger LOG = LoggerFactory.getLogger(TaskFailure.class);
@@ -74,7 +74,7 @@ public final class TaskFailure {
         forget();
     }
 
-    /// The task has passed to another member.
+    /// Ends the failure without a log line, as when the task passes to another member.
     public synchronized void forget() {
         cause = null;
         message = null;

@@ -76,7 +76,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
         tasks.start(rows(space));
     }
 
-    /// Each row has the name, the thread, the first pause, and the period unless the task returns it.
+    /// The columns are the name, the thread, the first pause, the period and the work.
     private List<Task> rows(SpaceSampler space) {
         Alarms alarms = member.replica.instruments().alarms();
         List<Task> rows = new ArrayList<>(List.of(
@@ -119,6 +119,8 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
     /// Archives the last entries, if the target accepts them in time. Call it while the member still leads.
     @Override
     public void close() {
+        // a late answer must neither halt the stopping member nor store a verdict
+        tasks.interrupt(CHECKS);
         Archiver archiver = member.archiver;
         if (archiver != null) {
             tasks.finish(Archiver.CHUNK_THREAD, () -> archiver.writeChanges(true), FLUSH_TIMEOUT);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs periodic tasks. A thread starts with its first task. Thread-safe.
 public final class Tasks implements CopyClock, AutoCloseable {
-    /// Short, because a task may end a switch or the waits of clients.
+    /// Short, because clients wait for some tasks.
     private static final long FAILURE_PAUSE_MILLIS_MAX = 1_000;
 
     private final Map<String, ScheduledThreadPoolExecutor> threads = new ConcurrentHashMap<>();
@@ -52,7 +52,7 @@ public final class Tasks implements CopyClock, AutoCloseable {
                 backoffMillis.reset();
             } catch (RuntimeException | Error e) {
                 Uncaught.haltIfBroken(e);
-                runAfter(backoffMillis.next());
+                runAfter(Math.max(task.periodMillis(), backoffMillis.next()));
                 failure.failed(e);
             }
         }
@@ -89,6 +89,11 @@ public final class Tasks implements CopyClock, AutoCloseable {
         if (started != null && started.isWoken.compareAndSet(false, true)) {
             started.thread.execute(started::run);
         }
+    }
+
+    /// Ends the tasks of one thread, including the one that is running.
+    public void interrupt(String thread) {
+        thread(thread).shutdownNow();
     }
 
     /// Ends all repetition, runs a last step on one of the threads, and waits for it no longer than the timeout.

@@ -31,14 +31,14 @@ class RepairMutantTest {
     private record Expected(String invariant, long seed) {}
 
     private static final Map<String, Expected> EXPECTED = Map.of(
-            "foundsWithoutAllAnswers", new Expected("ID_REUSED", 6),
-            "ignoresDamagedMembersWhenFounding", new Expected("ID_REUSED", 19),
-            "grantsAnIdTwice", new Expected("ID_REUSED", 7),
-            "repairsWithoutHealthyQuorum", new Expected("HEALTHY_QUORUM", 47),
+            "foundsWithoutAllAnswers", new Expected("ID_REUSED", 8),
+            "ignoresDamagedMembersWhenFounding", new Expected("ID_REUSED", 25),
+            "grantsAnIdTwice", new Expected("ID_REUSED", 9),
+            "repairsWithoutHealthyQuorum", new Expected("HEALTHY_QUORUM", 112),
             "repairsSeveralAtOnce", new Expected("ONE_AT_A_TIME", 1),
-            "waitsForADeadLearner", new Expected("RECOVERY", 4),
-            "repairsInALoop", new Expected("LIMIT", 7),
-            "deletesDamagedData", new Expected("SET_ASIDE", 2));
+            "waitsForADeadLearner", new Expected("RECOVERY", 8),
+            "repairsInALoop", new Expected("LIMIT", 9),
+            "deletesDamagedData", new Expected("SET_ASIDE", 3));
 
     private static final Map<String, Expected> EXPECTED_OF_BACKUP = Map.of(
             "followsAnAncestorBeyondTheBranch", new Expected("EXACT_RESTORE", 2),
@@ -46,7 +46,7 @@ class RepairMutantTest {
             "reportsWhatWasWritten", new Expected("TRUE_STATUS", 2),
             "forgetsTheLagOfTheFormerLeader", new Expected("TRUE_STATUS", 1),
             "expiresBeyondTheBranch", new Expected("KEPT", 1),
-            "foundsBesideAnUnreadableArchive", new Expected("NO_FOUNDING", 4),
+            "foundsBesideAnUnreadableArchive", new Expected("NO_FOUNDING", 5),
             "forgetsTheAlarmAtAnElection", new Expected("ALARM", 2),
             "refusesItsArchiveAfterARestore", new Expected("BACKUP_RESUMES", 1),
             "prefersTheSurvivor", new Expected("ADVICE", 1),
@@ -58,12 +58,12 @@ class RepairMutantTest {
             Map.entry("keepsOldParts", new Expected("NEEDLESS_STOP", 2)),
             Map.entry("expiresOnTheCopy", new Expected("SAME_KEYS", 1)),
             Map.entry("addsNoPlaceholder", new Expected("LEASE_OF_KEY", 1)),
-            Map.entry("removesALeaseWithKeys", new Expected("LEASE_OF_KEY", 8)),
+            Map.entry("removesALeaseWithKeys", new Expected("LEASE_OF_KEY", 9)),
             Map.entry("readsWithoutWaiting", new Expected("FRESH_READ", 1)),
             Map.entry("trustsAnOldContact", new Expected("TRUE_LAG", 1)),
             Map.entry("stopsForOneForeignUrl", new Expected("NEEDLESS_STOP", 1)),
-            Map.entry("stopsForOneDamagedMember", new Expected("NEEDLESS_STOP", 3)),
-            Map.entry("ignoresTheOverlap", new Expected("SAME_KEYS", 32)),
+            Map.entry("stopsForOneDamagedMember", new Expected("NEEDLESS_STOP", 4)),
+            Map.entry("ignoresTheOverlap", new Expected("SAME_KEYS", 40)),
             Map.entry("ignoresALowerRevision", new Expected("STOPS", 16)),
             Map.entry("waitsForASilentWatch", new Expected("CATCHES_UP", 7)),
             Map.entry("keepsAPlaceholder", new Expected("CATCHES_UP", 1)),
@@ -71,19 +71,19 @@ class RepairMutantTest {
             Map.entry("promotesWithoutAdvancing", new Expected("PROMOTION", 1)));
 
     private static final Map<String, Expected> EXPECTED_OF_SWITCH = Map.ofEntries(
-            Map.entry("takesOverWithoutAFence", new Expected("ONE_WRITER", 24)),
-            Map.entry("ignoresAnotherFence", new Expected("ONE_WRITER", 14)),
+            Map.entry("takesOverWithoutAFence", new Expected("ONE_WRITER", 41)),
+            Map.entry("ignoresAnotherFence", new Expected("ONE_WRITER", 25)),
             Map.entry("trustsOneMember", new Expected("COMPLETE", 1)),
-            Map.entry("skipsTheLastLeases", new Expected("COMPLETE", 2)),
-            Map.entry("skipsTheLastCompaction", new Expected("COMPLETE", 2)),
-            Map.entry("clearsTheFenceBeforeTheAbort", new Expected("ONE_WRITER", 20)),
+            Map.entry("skipsTheLastLeases", new Expected("COMPLETE", 4)),
+            Map.entry("skipsTheLastCompaction", new Expected("COMPLETE", 4)),
+            Map.entry("clearsTheFenceBeforeTheAbort", new Expected("ONE_WRITER", 23)),
             Map.entry("clearsEveryOwnFence", new Expected("ONE_WRITER", 1)),
-            Map.entry("overlooksALateFence", new Expected("UNDONE", 29)),
-            Map.entry("waitsForTheOldLeader", new Expected("UNDONE", 6)),
+            Map.entry("overlooksALateFence", new Expected("UNDONE", 62)),
+            Map.entry("waitsForTheOldLeader", new Expected("UNDONE", 7)),
             Map.entry("overlooksOtherClients", new Expected("REFUSES", 1)),
-            Map.entry("repeatsAnUnknownWrite", new Expected("AT_MOST_ONCE", 4)),
+            Map.entry("repeatsAnUnknownWrite", new Expected("AT_MOST_ONCE", 8)),
             Map.entry("answersBeforeTheCopyHasIt", new Expected("NO_LOST_WRITE", 1)),
-            Map.entry("compactsAheadOfTheCopy", new Expected("NEEDLESS_STOP", 1)),
+            Map.entry("compactsAheadOfTheCopy", new Expected("NEEDLESS_STOP", 3)),
             Map.entry("expiresInheritedLeases", new Expected("LEASE_KEPT", 1)),
             Map.entry("takesSilenceForAStop", new Expected("LEASE_KEPT", 31)),
             Map.entry("finishesWithoutNewTime", new Expected("LEASE_KEPT", 8)),
@@ -91,12 +91,12 @@ class RepairMutantTest {
             Map.entry("ignoresNewUsers", new Expected("COMPLETE", 1)));
 
     private static final Map<String, Expected> EXPECTED_OF_STARTS = Map.of(
-            "foundsAgainOnAnEmptyVolume", new Expected("ID_REUSED", 1),
-            "joinsAgainOnAnEmptyVolume", new Expected("ID_REUSED", 1),
-            "importsInsteadOfJoining", new Expected("ONE_IMPORT", 1),
+            "foundsAgainOnAnEmptyVolume", new Expected("ID_REUSED", 8),
+            "joinsAgainOnAnEmptyVolume", new Expected("ID_REUSED", 2),
+            "importsInsteadOfJoining", new Expected("ONE_IMPORT", 2),
             "takesTheIdOfAnyVolume", new Expected("REFUSES", 1),
-            "forgetsAnInterruptedForce", new Expected("NO_BUG", 1),
-            "keepsAnInterruptedImport", new Expected("NO_BUG", 1));
+            "forgetsAnInterruptedForce", new Expected("NO_BUG", 5),
+            "keepsAnInterruptedImport", new Expected("NO_BUG", 22));
 
     /// Returns the violated invariant of a seed, or an empty string. Its interface uses only JDK types, which all class loaders share.
     public static final class RepairSeedRunner implements LongFunction<String> {

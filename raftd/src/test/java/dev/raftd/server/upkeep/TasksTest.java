@@ -1,6 +1,7 @@
 package dev.raftd.server.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.server.task.Task;
 import java.time.Duration;
@@ -32,11 +33,33 @@ final class TasksTest {
 
     @Test
     void aTaskRunsAgainAfterAnException() throws InterruptedException {
-        tasks.start(List.of(Task.of("failing", "one", 0, Task.NEVER, () -> {
+        tasks.start(List.of(Task.of("failing", "one", 0, 1, () -> {
             runs.release();
             throw new IllegalStateException("thrown by the test");
         })));
         assertThat(runs.tryAcquire(3, 1, TimeUnit.MINUTES)).isTrue();
+    }
+
+    @Test
+    void aFailureDoesNotShortenThePeriod() {
+        CompletableFuture<Integer> counted = new CompletableFuture<>();
+        tasks.start(List.of(Task.of("failing", "one", 0, TimeUnit.HOURS.toMillis(1), () -> {
+            runs.release();
+            throw new IllegalStateException("thrown by the test");
+        }), Task.of("counting", "one", 500, Task.NEVER, () -> counted.complete(runs.availablePermits()))));
+        assertThat(counted.join()).isOne();
+    }
+
+    @Test
+    void aWaitingTaskCanBeInterrupted() throws InterruptedException {
+        tasks.start(List.of(Task.of("waiting", "one", 0, 1, () -> {
+            runs.release();
+            assertThatThrownBy(permits::acquire).isInstanceOf(InterruptedException.class);
+            runs.release();
+        })));
+        runs.acquire();
+        tasks.interrupt("one");
+        assertThat(runs.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
     }
 
     @Test
