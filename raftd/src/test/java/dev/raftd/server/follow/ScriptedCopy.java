@@ -113,7 +113,7 @@ abstract class ScriptedCopy {
     /// Runs a task twice, so that a failure counts as lasting.
     FollowStatus run(String name) {
         for (int i = 0; i < 2; i++) {
-            var _ = driver.tasks().stream().filter(task -> task.name().equals("follow-" + name)).findFirst().orElseThrow().run()
+            var _ = driver.tasks().stream().filter(task -> task.thread().equals("follow-" + name)).findFirst().orElseThrow().run()
                     .getAsLong();
             nowMillis += 6_000;
         }
