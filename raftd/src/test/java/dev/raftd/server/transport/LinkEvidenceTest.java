@@ -59,10 +59,14 @@ class LinkEvidenceTest {
     @Test
     void theExitNoticeOfAPeerIsKeptUntilItReconnects() throws Exception {
         try (TestPeer a = new TestPeer(1); TestPeer b = new TestPeer(2)) {
-            a.transport.members(Map.of(1L, a.url(), 2L, b.url()));
+            // not the URL of b, which would dial back before the notice arrives
+            a.transport.members(Map.of(1L, a.url(), 2L, TestPorts.reserveUrl()));
             ProcessNotice notice = new ProcessNotice(78, "corrupt", "a record is damaged: 100 %;\r\nreplace the member");
-            while (onlyLink(a).exit() == null) {
-                notice.send(new PeerDialer(), 2, List.of(a.url()), Duration.ofSeconds(TestPeer.WAIT_SECONDS));
+            // only once, because a repetition could arrive after the reconnection
+            notice.send(new PeerDialer(), 2, List.of(a.url()), Duration.ofSeconds(TestPeer.WAIT_SECONDS));
+            long endNanos = System.nanoTime() + Duration.ofSeconds(TestPeer.WAIT_SECONDS).toNanos();
+            while (onlyLink(a).exit() == null && endNanos - System.nanoTime() > 0) {
+                Thread.onSpinWait();
             }
             assertThat(onlyLink(a).exit().status()).isEqualTo(78);
             assertThat(onlyLink(a).exit().code()).isEqualTo("corrupt");
