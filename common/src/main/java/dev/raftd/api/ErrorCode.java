@@ -69,6 +69,7 @@ public enum ErrorCode {
     STORE_EMPTY(503, "write a key first, or wait until 'raftctl status' shows that this member has caught up"),
     SNAPSHOT_REPLACED(503, "retry"),
     STATE_DIFFERS(503, "use another member, and replace this one"),
+    DIRECTORY_LOST(503, "use another member; do not stop this one before you have run 'raftctl why', because it may have the only copy"),
     CORRUPT_ALARM(503, "compare the members with 'etcdctl endpoint hashkv --cluster', then run 'etcdctl alarm disarm'"),
     TRANSFER_FAILED(503, "choose an up-to-date voter; 'raftctl status' shows the match index of each"),
     ARCHIVE_UNREADABLE(503, "check the archive with 'raftctl status' and 'raftctl backup verify'"),

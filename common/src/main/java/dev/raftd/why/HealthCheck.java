@@ -1,5 +1,6 @@
 package dev.raftd.why;
 
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
 import dev.raftd.why.Why.WhyQuestion;
 import java.util.Set;
@@ -50,7 +51,8 @@ public record HealthCheck(Severity severity, Diagnosis diagnosis) {
     private static boolean canAppend(ClusterState state, long id) {
         Evidence member = state.member(id);
         return member == null
-                || !(isLoopStuck(member) || member.writer().full() || member.writer().stalledMillis() >= member.electionMillis());
+                || !(isLoopStuck(member) || ErrorCode.DIRECTORY_LOST.toString().equals(member.notServingReason())
+                || member.writer().full() || member.writer().stalledMillis() >= member.electionMillis());
     }
 
     private static boolean keepsUp(ClusterState state, Evidence leader, long id) {

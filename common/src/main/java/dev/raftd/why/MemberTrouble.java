@@ -6,6 +6,7 @@ import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence.Shortage;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.Member;
+import dev.raftd.api.StatusResponse;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -66,12 +67,12 @@ final class MemberTrouble {
     Optional<Cause> observed(long id, @Nullable Evidence observer) {
         Evidence foreign = state.foreign(id);
         if (foreign != null) {
-            return Optional.of(foreign(foreign, observer));
+            return Optional.of(ifAdded(foreign(foreign, observer), observer, foreign.status()));
         }
         Link link = ClusterState.link(observer, id).orElse(null);
         Cause refused = observer == null || link == null ? null : links.refused(link, observer);
         if (refused != null) {
-            return Optional.of(refused);
+            return Optional.of(refused.code() == CauseCode.WRONG_CLUSTER ? ifAdded(refused, observer, null) : refused);
         }
         if (observer != null && link != null && LinkTrouble.isDown(link) && wasAddedWithClientPort(observer, link)) {
             return Optional.of(new Cause(CauseCode.PEER_PORT_SILENT, id,
@@ -82,6 +83,18 @@ final class MemberTrouble {
                     List.of(links.line(observer, id)), 0));
         }
         return state.member(id) == null ? absent(id, observer, link) : Optional.empty();
+    }
+
+    /// A member that was added, and has founded a cluster instead of joining, keeps that cluster whatever its options say later.
+    private static Cause ifAdded(Cause cause, @Nullable Evidence observer, @Nullable StatusResponse status) {
+        if (observer == null || observer.members().stream().noneMatch(m -> m.id() == cause.member() && m.learner() && m.clientUrl() == null)) {
+            return cause;
+        }
+        return new Cause(cause.code(), cause.member(), cause.sentence(),
+                "if that is the added member, stop it, and run: raftd recover set-aside "
+                        + (status == null ? "DIR" : PlaceAlarms.quoted(status.self().dataDir()))
+                        + " ; it then joins with --initial-cluster-state existing, or with --join",
+                cause.evidence(), 0);
     }
 
     /// Whether a learner that has never served clients has a peer URL with the port on which all other members serve their clients.
@@ -318,6 +331,9 @@ final class MemberTrouble {
         if (exit.status() == 0) {
             return new Cause(CauseCode.EXITED, id, name + " was stopped on purpose" + ago,
                     "start the member if it is not running; a restart may take several seconds; if it fails, its log says why", lines, 0);
+        }
+        if (exit.code().equals(CauseCode.WRONG_CLUSTER.toString())) {
+            return Cause.of(CauseCode.WRONG_CLUSTER, id, name + " exited" + ago + ": " + exit.message(), lines);
         }
         boolean hasLostData = exit.code().startsWith("data_");
         return new Cause(hasLostData ? CauseCode.LOST_DATA : CauseCode.EXITED, id,

@@ -233,7 +233,7 @@ final class ProcessTrouble {
         if (e == null || e.status() == null) {
             return List.of();
         }
-        return e.status().alarms().stream().filter(alarm -> !alarm.code().equals(ErrorCode.NO_SPACE.toString())).map(alarm -> {
+        return e.status().alarms().stream().filter(alarm -> !alarm.code().equals(ErrorCode.NO_SPACE.toString()) && !PlaceTrouble.covers(alarm)).map(alarm -> {
             CauseCode code = alarm.code().equals(ErrorCode.STORE_FULL.toString()) ? CauseCode.STORE_FULL : CauseCode.ALARM;
             // several members can have the same alarm; if it names no member, the duplicates are merged
             long member = alarm.code().equals(ErrorCode.TOO_MANY_CONNECTIONS.toString()) ? e.id() : 0;

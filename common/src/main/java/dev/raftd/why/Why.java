@@ -49,8 +49,8 @@ public final class Why {
         }
         Diagnosis ofMachines = ranked(state, new TimingTrouble(state).addTo(new Instability(state).addTo(current)));
         Diagnosis all = new CopyTrouble(state).addTo(new TlsTrouble(state).addTo(ClientTrouble.addTo(ofMachines, state)));
-        return SeparateClusters.addTo(WaitingMembers.addTo(new BackupTrouble(state).addTo(all), survey.silent(), state.leader() != null),
-                survey);
+        Diagnosis withWaiting = WaitingMembers.addTo(new BackupTrouble(state).addTo(all), survey.silent(), state.leader() != null);
+        return SeparateClusters.addTo(PlaceTrouble.addTo(withWaiting, state), survey);
     }
 
     /// @deprecated Use [#diagnose(ClusterEvidence, WhyQuestion)].

@@ -71,7 +71,7 @@ final class WhyIT {
             Member asked = others.getLast();
             cluster.await("the killed member to be reported", () -> first(why(asked)).equals("unreachable"));
             Member foreign = new Member(gone.id, cluster.peerUrl(gone), Dist.freePorts(1).getFirst(), dir.resolve("foreign"), "--peers",
-                    gone.id + "=" + cluster.peerUrl(gone), "--cluster-token", "another");
+                    gone.id + "=" + cluster.peerUrl(gone) + ",9=" + Machines.urls(1).getFirst(), "--cluster-token", "another");
             cluster.members.add(foreign);
             assertThat(dir.resolve("foreign").toFile().mkdir()).isTrue();
             foreign.start();

@@ -21,8 +21,10 @@ import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.process.ProcessExit;
 import dev.raftd.server.process.ProcessMetrics;
 import dev.raftd.server.recording.RecordingWriter;
+import dev.raftd.server.replica.AddressKeeper;
 import dev.raftd.server.replica.ArchivedReplica;
 import dev.raftd.server.replica.Bootstrap;
+import dev.raftd.server.replica.DirectoryWatch;
 import dev.raftd.server.replica.FollowingReplica;
 import dev.raftd.server.replica.Replica.FlightRecording;
 import dev.raftd.server.replica.Replica;
@@ -36,6 +38,7 @@ import dev.raftd.server.startup.MemberFiles;
 import dev.raftd.server.startup.RealHost;
 import dev.raftd.server.startup.RecoveryAdvisor;
 import dev.raftd.server.storage.Disk;
+import dev.raftd.server.storage.OwnedDirectory;
 import dev.raftd.server.tls.MemberTls;
 import dev.raftd.server.tls.TlsMetrics;
 import dev.raftd.server.transport.HttpTransport;
@@ -65,6 +68,7 @@ final class MemberParts {
     final EtcdServices etcd;
     final @Nullable Archiver archiver;
     final CopyDriver copy;
+    final DirectoryWatch directory;
     private final ComponentConfigs configs;
     private final Outputs outputs;
     private final ArchivedReplica archived;
@@ -73,12 +77,13 @@ final class MemberParts {
     private final RevisionTimes times = new RevisionTimes();
     /// The replica's constructor creates it, because each needs the other.
     private @Nullable HttpTransport transport;
+    private @Nullable AddressKeeper addresses;
 
-    /// What the components write to, apart from the data directory.
+    /// What the components write to.
     ///
     /// @param onRemoved called on the raft loop when a removed member may stop
     /// @param onLevel   called in the background with a new format level
-    record Outputs(AuditLog audit, @Nullable RecordingWriter recordings, ProcessExit exit, Runnable onRemoved, IntConsumer onLevel) {}
+    record Outputs(OwnedDirectory directory, AuditLog audit, @Nullable RecordingWriter recordings, ProcessExit exit, Runnable onRemoved, IntConsumer onLevel) {}
 
     MemberParts(ComponentConfigs configs, MemberFiles files, SnapshotPreload preload, Bootstrap bootstrap, RealHost host, Outputs outputs) {
         this.configs = configs;
@@ -91,9 +96,8 @@ final class MemberParts {
         CommitHistory commits = new CommitHistory(files.recovered().log()::firstIndex);
         FlightRecording recording = new FlightRecording(config.recording().events(), plan.bytes(MemoryPlan.Share.RECORDING),
                 outputs.recordings);
-        Replica.ReplicaEnvironment environment = new Replica.ReplicaEnvironment(receiver -> createTransport(receiver, files, dialer),
-                background,
-                outputs.exit, System::nanoTime, new UrlProbe(dialer), outputs.onRemoved, recording, budgets);
+        directory = directoryWatch();
+        Replica.ReplicaEnvironment environment = new Replica.ReplicaEnvironment(receiver -> createTransport(receiver, files, host), background, directory, System::nanoTime, new UrlProbe(dialer), outputs.onRemoved, recording, budgets);
         replica = new Replica(configs.replica(), files.recovered(), bootstrap, environment, listeners(watches, commits, host.tls), preload);
         preload.close();
 
@@ -113,6 +117,10 @@ final class MemberParts {
 
     // The next methods use lambdas, because a method reference would read a field before the constructor has set it.
 
+    private DirectoryWatch directoryWatch() {
+        return new DirectoryWatch(outputs.directory, () -> replica, outputs.exit);
+    }
+
     private Watches watches(MemoryPlan plan, Budgets budgets) {
         return new Watches(() -> replica.store(), Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("watches").factory()),
                 (after, upTo) -> replica.instruments().journeys().reported(after, upTo), plan.bytes(MemoryPlan.Share.WATCH_HISTORY),
@@ -131,14 +139,20 @@ final class MemberParts {
     }
 
     private PeerView peerView(Replica member) {
-        return new PeerView(configs.config(), member, outputs.exit, () -> archived.describe(advisor.site("intact")));
+        return new PeerView(configs.config(), member, directory, () -> archived.describe(advisor.site("intact")), addresses());
     }
 
-    private HttpTransport createTransport(Replica receiver, MemberFiles files, PeerDialer dialer) {
-        transport = new HttpTransport(configs.transport(), dialer, receiver, new SnapshotFiles(files.recovered().snapshots()),
+    private HttpTransport createTransport(Replica receiver, MemberFiles files, RealHost host) {
+        addresses = new AddressKeeper(receiver, files.recovered().log(),
+                host.settings().place(outputs.directory.disk(), files.knownPeers().self().current().startId()), () -> transport().addresses());
+        transport = new HttpTransport(configs.transport(), host.dialer, receiver, new SnapshotFiles(files.recovered().snapshots()),
                 peerView(receiver), files.knownPeers(), registry);
         outputs.exit.onTransportCreated(transport::peerUrls, transport::disconnect);
         return transport;
+    }
+
+    AddressKeeper addresses() {
+        return Objects.requireNonNull(addresses);
     }
 
     HttpTransport transport() {

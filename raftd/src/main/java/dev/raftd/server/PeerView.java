@@ -1,12 +1,15 @@
 package dev.raftd.server;
 
+import dev.raftd.MemberIds;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.server.etcd.PeerDocuments;
+import dev.raftd.server.incarnation.OwnAddress;
 import dev.raftd.server.process.LostDataException;
 import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairRequest;
 import dev.raftd.server.repair.RepairRules;
+import dev.raftd.server.replica.AddressKeeper;
 import dev.raftd.server.replica.FatalHandler;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.settings.ClusterConfig;
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// What the peer port sees of the member.
 ///
 /// @param currentSite must not block
-record PeerView(MemberConfig config, Replica replica, FatalHandler exit, Supplier<MemberSite> currentSite) implements ClusterView {
+record PeerView(MemberConfig config, Replica replica, FatalHandler exit, Supplier<MemberSite> currentSite, AddressKeeper keeper) implements ClusterView {
     @Override
     public @Nullable MemberSite site() {
         return currentSite.get();
@@ -92,5 +95,25 @@ record PeerView(MemberConfig config, Replica replica, FatalHandler exit, Supplie
     @Override
     public void failed(Throwable cause) {
         exit.halt(cause);
+    }
+
+    @Override
+    public void duplicated(long reportedBy) {
+        keeper.haltAsDuplicate(MemberIds.member(reportedBy) + " has found " + MemberIds.member(config.id()) + " running elsewhere");
+    }
+
+    @Override
+    public void duplicateSeen(long member, String detail) {
+        keeper.duplicateSeen(member, detail);
+    }
+
+    @Override
+    public void knownWithOtherDirectory(long sender) {
+        keeper.knownWithOtherDirectory(sender);
+    }
+
+    @Override
+    public OwnAddress address() {
+        return keeper.address();
     }
 }

@@ -29,8 +29,8 @@ import dev.raftd.server.startup.SelfRepair;
 import dev.raftd.server.startup.StartHost;
 import dev.raftd.server.startup.StartRun;
 import dev.raftd.server.storage.DataDir;
-import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.Identity;
+import dev.raftd.server.storage.OwnedDirectory;
 import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.StorageException;
@@ -63,7 +63,7 @@ public final class Raftd implements StartHost.Attempt {
     private @Nullable Loaded loaded;
     private @Nullable TaskTable tasks;
 
-    private record Opened(ComponentConfigs configs, Disk disk, DataDir dir, boolean isNew, String previousExit, SnapshotPreload preload,
+    private record Opened(ComponentConfigs configs, OwnedDirectory owned, DataDir dir, boolean isNew, String previousExit, SnapshotPreload preload,
             Recovery.Recovered recovered, MemberParts.Outputs outputs) {}
 
     private record Loaded(MemberFiles files, MemberParts parts, HistoryFiles history) {}
@@ -95,9 +95,9 @@ public final class Raftd implements StartHost.Attempt {
         RecordingWriter recordings = recordings();
         ComponentConfigs configs = new ComponentConfigs(config, config.memoryPlan(), identity.clusterId());
         ServiceManager.status("reading the data in " + path);
-        Disk disk = config.storage().fsync() ? RealDisk.open(path) : RealDisk.openUnsynced(path);
+        OwnedDirectory owned = new OwnedDirectory(config.storage().fsync() ? RealDisk.open(path) : RealDisk.openUnsynced(path));
         AuditLog audit = started.add(AuditLog.open(config.security().audit()));
-        DataDir dir = started.add(DataDir.open(disk, identity));
+        DataDir dir = started.add(DataDir.open(owned.disk(), identity));
         boolean isNew = dir.isNew();
         String previousExit = exit.onDataDirOpened(dir);
         atStop(() -> Optional.ofNullable(stopReason).ifPresent(reason -> reason.accept(dir)));
@@ -109,9 +109,9 @@ public final class Raftd implements StartHost.Attempt {
         } else {
             exit.storeRollbackIn(recovered.verdicts());
         }
-        MemberParts.Outputs outputs = new MemberParts.Outputs(audit, recordings, exit,
+        MemberParts.Outputs outputs = new MemberParts.Outputs(owned, audit, recordings, exit,
                 () -> Thread.ofPlatform().name("removed").start(this::stopAfterRemoval), level -> markFormatLevel(dir, level));
-        opened = new Opened(configs, disk, dir, isNew, previousExit, preload, recovered, outputs);
+        opened = new Opened(configs, owned, dir, isNew, previousExit, preload, recovered, outputs);
         return recovered;
     }
 
@@ -120,6 +120,7 @@ public final class Raftd implements StartHost.Attempt {
         Opened data = requireNonNull(opened);
         MemberFiles files = MemberFiles.start(data.dir, data.recovered, new SecureRandom()::nextLong);
         started.add(files.peerFile());
+        data.owned.pin();
         MemberParts parts = new MemberParts(data.configs, files, data.preload, bootstrap, host, data.outputs);
         HistoryFiles history = new HistoryFiles(data.dir, parts.replica.inspection().savedRecords());
         history.restore();
@@ -141,9 +142,9 @@ public final class Raftd implements StartHost.Attempt {
     private synchronized void startPortsAndThreads(Opened data, Loaded member) throws UsageException, UnavailableException {
         MemberParts parts = member.parts;
         Replica replica = parts.replica;
-        ClientServer clients = started.add(parts.clientPort(data.disk, host.tls));
+        ClientServer clients = started.add(parts.clientPort(data.owned.disk(), host.tls));
         atStop(clients::awaitQuiet);
-        host.addresses.selfSign(data.disk);
+        host.addresses.selfSign(data.owned.disk());
         host.addresses.listen(parts.transport(), clients);
         host.tls.warnAboutOptions();
         replica.inspection().started(repair == null ? data.previousExit : repair.describeStart(data.previousExit));
@@ -162,7 +163,7 @@ public final class Raftd implements StartHost.Attempt {
         started.release(member.files.peerFile());
         Identity identity = data.dir.identity();
         tasks = started.add(new TaskTable(config, parts.tasks,
-                new TaskTable.Subjects(replica, parts.gate, parts.etcd, parts.copy, parts.archiver, member.history),
+                new TaskTable.Subjects(replica, parts.gate, parts.etcd, parts.copy, parts.archiver, member.history, parts.directory, parts.addresses()),
                 new TaskTable.Ports(clients, parts.transport(), host.tls, host.dialer),
                 repair == null ? null : () -> repair.acknowledgedIndex(host, identity), exit));
         tasks.start(parts.registry);
@@ -251,7 +252,7 @@ public final class Raftd implements StartHost.Attempt {
             dir.raiseVersion(FormatLevel.directoryVersion(level));
         } catch (StorageException e) {
             if (e.code() != StorageException.StorageFault.NO_SPACE) {
-                exit.halt(e);
+                requireNonNull(loaded).parts.directory.halt(e);
             }
             LOG.warn("{}", e.getMessage());
         }

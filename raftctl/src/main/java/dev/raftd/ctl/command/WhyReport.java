@@ -15,6 +15,7 @@ import dev.raftd.why.Cause;
 import dev.raftd.why.CauseCode;
 import dev.raftd.why.ClusterEvidence;
 import dev.raftd.why.Diagnosis;
+import dev.raftd.why.PlaceTrouble;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -29,6 +30,10 @@ record WhyReport(@JsonUnwrapped Diagnosis diagnosis, @JsonInclude(JsonInclude.In
 
     /// Asks the members until one can decide, because the archive may be readable on only some of them.
     static WhyReport of(Diagnosis diagnosis, ClusterEvidence evidence, Cluster cluster, List<Endpoint> members) {
+        RecoveryAdvice move = PlaceTrouble.moveAdvice(evidence).orElse(null);
+        if (move != null) {
+            return new WhyReport(diagnosis, move);
+        }
         RecoveryAdvice undecided = null;
         for (Endpoint member : needsAdvice(diagnosis, evidence) ? members : List.<Endpoint>of()) {
             Attempt<RecoveryAdvice> attempt = cluster.recovery(member, cluster.timeout().plus(MEMBER_WAIT));
@@ -47,6 +52,10 @@ record WhyReport(@JsonUnwrapped Diagnosis diagnosis, @JsonInclude(JsonInclude.In
         List<CauseCode> codes = diagnosis.causes().stream().map(Cause::code).toList();
         List<BackupStatus> backups = evidence.evidence().stream().map(Evidence::status).filter(Objects::nonNull).map(StatusResponse::backup)
                 .filter(Objects::nonNull).toList();
+        // every script begins by stopping the members, which would end the rescue
+        if (codes.contains(CauseCode.DIRECTORY_LOST)) {
+            return false;
+        }
         if (codes.contains(CauseCode.ROLLED_BACK) || backups.stream().anyMatch(BackupStatus::foreign)) {
             return true;
         }

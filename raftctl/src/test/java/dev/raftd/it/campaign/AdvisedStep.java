@@ -60,6 +60,7 @@ enum AdvisedStep {
 
     // The test does not carry out these steps. It checks the words and then ends the fault.
     WAIT("wait"),
+    SAVE_SNAPSHOT("raftctl snapshot save"),
     READ_LOG("its log says why|raftctl why --since"),
     ASK_ELSEWHERE("from another machine"),
     /// The test removes the new member instead.

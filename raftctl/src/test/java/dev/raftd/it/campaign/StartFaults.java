@@ -35,7 +35,7 @@ final class StartFaults {
     static List<OperatorFault> all() {
         return List.of(
                 quick("a follower is started with another --cluster-token and a new data directory", Victim.FOLLOWER,
-                        Set.of(CauseCode.PEERS_DIFFER, CauseCode.WRONG_CLUSTER),
+                        Set.of(CauseCode.LOST_DATA),
                         scene -> started(scene, command -> with(with(command, "--cluster-token", "other"), "--data-dir", fresh(scene))))
                         .repairedBy(AdvisedStep.RESTORE_DATA_DIRECTORY),
                 slow("a follower is started with --listen-client and --listen-peer swapped", Victim.FOLLOWER,
@@ -88,7 +88,7 @@ final class StartFaults {
                         scene -> started(scene, command -> runBy(command, "prlimit", "--nofile=40:40")))
                         .repairedBy(AdvisedStep.RAISE_FILE_LIMIT).ifDiagnosedAs(CauseCode.UNREACHABLE, AdvisedStep.READ_LOG),
                 slow("a member of a new cluster uses a follower's addresses", Victim.FOLLOWER,
-                        Set.of(CauseCode.WRONG_CLUSTER, CauseCode.PEERS_DIFFER), scene -> started(scene, command -> with(
+                        Set.of(CauseCode.LOST_DATA), scene -> started(scene, command -> with(
                                 with(command, "--peers", scene.victim().id + "=" + scene.victim().location.advertisedPeerUrl()),
                                 "--data-dir",
                                 fresh(scene))))

@@ -1,6 +1,8 @@
 package dev.raftd.server.command;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import dev.raftd.MemberIds;
+import dev.raftd.api.Alarm;
 import dev.raftd.api.ApiJson;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.ResourceStack;
@@ -18,12 +20,17 @@ import dev.raftd.server.recovery.SurvivorInspection;
 import dev.raftd.server.recovery.TargetDirectory;
 import dev.raftd.server.repair.CopyStatus.Confirmed;
 import dev.raftd.server.repair.KeptCopies;
+import dev.raftd.server.settings.Address;
 import dev.raftd.server.settings.MemberDefaults;
 import dev.raftd.server.settings.OptionValues;
 import dev.raftd.server.startup.SelfRepair;
+import dev.raftd.server.storage.AddressFiles;
+import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.DataDirRewrite;
+import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.storage.StorageException;
+import dev.raftd.why.PlaceAlarms;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -31,6 +38,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -78,9 +86,26 @@ final class RecoverCommand {
                 found = found.withNext(
                         (comparison == null ? "" : comparison.text() + "; ") + ArchiveComparison.next(comparison, found.next()));
             }
-            print(found, output);
+            print(withMoves(found, survivors), output);
             return survivors.stream().allMatch(Survivor::isUsable) ? ExitStatus.OK : ExitStatus.FINDINGS;
         }
+    }
+
+    /// Members that have moved need more than a start, and no new cluster.
+    private static Findings withMoves(Findings found, List<Survivor> survivors) {
+        List<Alarm> moves = new ArrayList<>();
+        for (Survivor member : survivors.stream().filter(Survivor::isUsable).toList()) {
+            AddressFiles.Note note = new AddressFiles(RealDisk.openReadOnly(Path.of(member.directory()))).note();
+            if (note != null && note.hasMoved() && note.hasPeers()) {
+                moves.add(PlaceAlarms.moved(member.identity().memberId(), note.storedUrl(), note.actualUrl(), member.directory()));
+            }
+        }
+        return moves.isEmpty()
+                ? found
+                : found.withNext(moves.stream().map(move -> move.detail() + "; ").collect(Collectors.joining())
+                        + "start the members at their stored URLs, or at the new ones after these commands:\n    "
+                        + String.join("\n    ", PlaceAlarms.moveScript(moves))
+                        + (found.quorumPresent() ? "" : "\nonly if the other members cannot start: " + found.next()));
     }
 
     private void print(Findings found, Output output) throws JsonProcessingException {
@@ -162,6 +187,33 @@ final class RecoverCommand {
         } catch (IOException e) {
             throw StorageException.of(e, "cannot set aside the data in " + path);
         }
+        out().flush();
+        return ExitStatus.OK;
+    }
+
+    @Command(name = "move", mixinStandardHelpOptions = true, description = {
+            "Confirms that a member has moved to the peer URL in its settings. The cluster then stores that URL, and keeps all writes.",
+            "Run it for each member that has moved; they may be running. Never run it on a copy of a member that is still in use."})
+    int move(@Parameters(paramLabel = "DIR", description = "Data directory of the member.") String dir,
+            @Option(names = "--peer-urls", split = ",", paramLabel = "URL", description = "New peer URLs of the other members, if the member's settings do not list them.") @Nullable List<String> peerUrls)
+            throws Exception {
+        Path path = directory(dir);
+        List<String> urls = new ArrayList<>();
+        for (String url : peerUrls == null ? List.<String>of() : peerUrls) {
+            urls.add(Address.parse("--peer-urls", url).url());
+        }
+        Identity owner = DataDir.identityOf(RealDisk.openReadOnly(path));
+        if (owner == null) {
+            throw new UsageException("DIR: " + path + " holds no member's data; use the member's --data-dir");
+        }
+        AddressFiles files = new AddressFiles(RealDisk.open(path));
+        StorageException duplicate = files.duplicate();
+        if (duplicate != null) {
+            throw duplicate;
+        }
+        files.confirmMove(urls);
+        out().println("confirmed the move of " + MemberIds.member(owner.memberId()) + "; its new peer URL is stored once it runs there, "
+                + "and a majority can connect; check that with 'raftctl members'");
         out().flush();
         return ExitStatus.OK;
     }

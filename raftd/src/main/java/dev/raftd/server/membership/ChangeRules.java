@@ -81,6 +81,7 @@ public final class ChangeRules {
             case MemberChange.Replace replace -> checkReplacement(replace);
             case MemberChange.ReplaceLearner replace -> checkLearner(replace.old());
             case MemberChange.Promote promote -> checkLearner(promote.id());
+            case MemberChange.UpdatePeerUrl move when move.isOccupied() && view.isMember(move.id()) -> null;
             case MemberChange.UpdatePeerUrl move ->
                 view.isMember(move.id()) ? checkPeerUrl(move.peerUrl(), move.id()) : unknownMember(move.id());
             case MemberChange.Remove remove -> checkRemoval(remove.id());

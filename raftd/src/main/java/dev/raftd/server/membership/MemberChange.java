@@ -92,7 +92,13 @@ public sealed interface MemberChange {
     }
 
     /// Changes the URL at which the others reach a member. The member itself must then be started with that URL.
-    record UpdatePeerUrl(long id, String peerUrl) implements MemberChange {
+    ///
+    /// @param isOccupied whether the member answers there, so that another member's claim to the URL is outdated
+    record UpdatePeerUrl(long id, String peerUrl, boolean isOccupied) implements MemberChange {
+        public UpdatePeerUrl(long id, String peerUrl) {
+            this(id, peerUrl, false);
+        }
+
         @Override
         public String description() {
             return "change the peer URL of member " + Long.toUnsignedString(id) + " to " + peerUrl;

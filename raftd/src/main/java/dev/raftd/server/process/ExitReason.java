@@ -58,7 +58,7 @@ public record ExitReason(String code, String message, int exitStatus) {
     private static int exitStatus(StorageException e) {
         return switch (e.code()) {
             case LOCKED, MISSING, UNFINISHED, NOT_A_DIRECTORY -> ExitStatus.CANNOT_CREATE;
-            case OTHER_MEMBER, OTHER_CLUSTER, NEWER_FORMAT -> ExitStatus.OTHER_IDENTITY;
+            case OTHER_MEMBER, OTHER_CLUSTER, DUPLICATE_MEMBER, NEWER_FORMAT -> ExitStatus.OTHER_IDENTITY;
             case NOT_WRITABLE -> ExitStatus.NO_PERMISSION;
             case CORRUPT -> ExitStatus.CORRUPT;
             case NO_SPACE, IO -> ExitStatus.IO_ERROR;

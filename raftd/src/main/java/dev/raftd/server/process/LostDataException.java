@@ -48,6 +48,13 @@ public final class LostDataException extends Exception {
                 "this member has acknowledged entry " + acknowledgedIndex + ", but its log ends at " + lastIndex);
     }
 
+    /// An empty member would found a cluster, although a running one knows it.
+    public static LostDataException stillExpected(String finding, long id, Path dataDir) {
+        return new LostDataException("data_missing", finding + ", but " + dataDir + " is empty, so this member does not found a second "
+                + "cluster; specify its original directory with --data-dir or, if that is lost, " + replaceAdvice(id)
+                + ", and start it with --join; a separate cluster needs another peer URL");
+    }
+
     /// The peer ports have no authentication, so another program can connect with a member's id.
     private static String impersonationAdvice(long id) {
         return "If it never had another directory, another program connected to the peer ports as " + MemberIds.member(id)

@@ -2,6 +2,7 @@ package dev.raftd.server.replica;
 
 import dev.raftd.api.ErrorCode;
 import dev.raftd.raftpb.SnapshotMetadata;
+import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
@@ -28,6 +29,8 @@ final class Backups {
     private final Executor background;
     private final int timeoutTicks;
     private final List<PendingBackup> waiting = new ArrayList<>();
+    /// Null while the member has its data directory.
+    private @Nullable Long rescuedCluster;
 
     Backups(SnapshotFiles files, Compactor compactor, Executor background, int requestTimeoutTicks) {
         this.files = files;
@@ -57,6 +60,15 @@ final class Backups {
         if (waiting.isEmpty()) {
             return;
         }
+        if (rescuedCluster != null) {
+            long clusterId = rescuedCluster;
+            for (PendingBackup request : take(_ -> true)) {
+                StoreView store = view.reader().get();
+                SnapshotMetadata metadata = new SnapshotMetadata(view.conf(), store.appliedIndex(), term);
+                background.execute(() -> RescueSnapshot.serve(store, clusterId, metadata, request.reply));
+            }
+            return;
+        }
         SnapshotMetadata newest = newest(view.store().appliedIndex());
         if (newest != null) {
             List<PendingBackup> available = take(w -> w.index <= newest.index());
@@ -65,6 +77,11 @@ final class Backups {
         if (!waiting.isEmpty()) {
             compactor.take(view, term, () -> failAll(ErrorCode.NO_SPACE, "the disk has no space for a snapshot"));
         }
+    }
+
+    /// From now on, answers without the disk.
+    void rescue(long clusterId) {
+        rescuedCluster = clusterId;
     }
 
     private List<PendingBackup> take(Predicate<PendingBackup> which) {

@@ -204,7 +204,7 @@ final class ClientRequests implements Requests {
 
     @Override
     public void read(boolean serializable, Reply<StoreView> reply) {
-        if (refused(reply)) {
+        if (serializable ? refusedForRescue(reply) : refused(reply)) {
             return;
         }
         if (serializable) {
@@ -253,6 +253,12 @@ final class ClientRequests implements Requests {
         }
     }
 
+    /// Like [#refused], for a request that a member without its directory still serves.
+    private boolean refusedForRescue(Reply<?> reply) {
+        Failure failure = notServingReason();
+        return failure != null && failure.code() != ErrorCode.DIRECTORY_LOST && refused(reply);
+    }
+
     private boolean refused(Reply<?> reply) {
         Failure failure = notServingReason();
         if (failure != null) {
@@ -268,6 +274,9 @@ final class ClientRequests implements Requests {
         ErrorCode code = replica.isWrong()
                 ? ErrorCode.STATE_DIFFERS
                 : view.removed() ? ErrorCode.MEMBER_REMOVED : closing ? ErrorCode.SHUTTING_DOWN : null;
+        if (code == null && replica.writer.isAbandoned()) {
+            code = ErrorCode.DIRECTORY_LOST;
+        }
         return code == null ? null : Failure.notApplied(code, ReadyProcessor.closedDetail(code, view));
     }
 
@@ -305,12 +314,14 @@ final class ClientRequests implements Requests {
 
     @Override
     public void backup(Reply<Backup> reply) {
-        submit(reply, raft -> processor.backup(reply));
+        if (!refusedForRescue(reply)) {
+            offer(new Event.LoopAction(raft -> processor.backup(reply)), reply);
+        }
     }
 
     @Override
     public void backup(long index, long term, Reply<Backup> reply) {
-        if (refused(reply)) {
+        if (refusedForRescue(reply)) {
             return;
         }
         background.execute(() -> {

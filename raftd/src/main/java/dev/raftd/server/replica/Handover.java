@@ -19,6 +19,8 @@ final class Handover {
     /// The members whose store matches the majority's, one of which should lead; empty unless this process found the divergence.
     private SortedSet<Long> correctMembers = Collections.emptySortedSet();
     private boolean hasDiverged;
+    private boolean hasLostDirectory;
+    private volatile boolean hasMoved;
     private int transferCount;
 
     Handover(ReadyProcessor processor, ReplicaConfig config, RawNode raft) {
@@ -33,13 +35,22 @@ final class Handover {
         correctMembers = correct;
     }
 
-    boolean hasDiverged() {
-        return hasDiverged;
+    void directoryLost() {
+        hasLostDirectory = true;
+    }
+
+    /// Any thread.
+    void moved(boolean now) {
+        hasMoved = now;
+    }
+
+    boolean avoidsLeading() {
+        return hasDiverged || hasLostDirectory || hasMoved;
     }
 
     /// The active voter with the most up-to-date log, other than this member; 0 if there is none. See also [#nextInTurn].
     long successor() {
-        if (hasDiverged) {
+        if (avoidsLeading()) {
             return nextInTurn();
         }
         long[] bestId = {0};
@@ -78,7 +89,7 @@ final class Handover {
 
     /// A member whose store has diverged keeps voting and replicating its log, but leads only if no other member can.
     void avoidLeading() {
-        if (!hasDiverged) {
+        if (!avoidsLeading()) {
             return;
         }
         raft.setRandomizedElectionTimeout(AVOID_LEADING_TIMEOUTS * config.timing().electionTicks());

@@ -121,6 +121,7 @@ final class LogWriter {
     private boolean isSyncRequested;
     private volatile long writesStarted;
     private volatile boolean busy;
+    private volatile boolean isAbandoned;
 
     /// @param pause blocks for the time between two steps of creating a spare segment
     LogWriter(long self, SegmentedLog log, SnapshotFiles snapshots, LogWriterListener listener, Executor background, Runnable pause,
@@ -165,6 +166,10 @@ final class LogWriter {
 
     /// Wakes the log writer if there is work that [#enqueue] left waiting.
     void ticked() {
+        if (isAbandoned) {
+            // a failed write may have ended the thread
+            queue.clear();
+        }
         if (!queue.isEmpty()) {
             wakeUps.release();
         }
@@ -192,6 +197,15 @@ final class LogWriter {
     /// @param done      called when the record is durable
     void enqueueMark(SnapshotMetadata metadata, long compactTo, Runnable done) {
         enqueueAndWake(new StorageWork.CompactionMark(metadata, compactTo, done));
+    }
+
+    /// Ends all writing, and with it all votes and acknowledgements, because the data directory is lost. Any thread.
+    void abandon() {
+        isAbandoned = true;
+    }
+
+    boolean isAbandoned() {
+        return isAbandoned;
     }
 
     /// Wakes up the log writer. Any thread.
@@ -234,6 +248,9 @@ final class LogWriter {
     /// Handles all queued work.
     TurnResult runOnce() {
         wakeUps.drainPermits();
+        if (isAbandoned) {
+            return TurnResult.IDLE;
+        }
         rethrow(preparationFailure);
         queue.drainTo(backlog);
         if (backlog.isEmpty() && !full) {
@@ -540,6 +557,9 @@ final class LogWriter {
 
     /// Flushes everything, including a commit index that no response depends on. Call it after a period without work.
     void idle() {
+        if (isAbandoned) {
+            return;
+        }
         setBusy(true);
         try {
             if (flush(true)) {

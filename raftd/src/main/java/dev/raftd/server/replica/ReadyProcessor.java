@@ -226,7 +226,7 @@ final class ReadyProcessor implements ReadyHandler {
     }
 
     void backup(Reply<Backup> reply) {
-        if (closed == null) {
+        if (closed == null || closed == ErrorCode.DIRECTORY_LOST) {
             storage.backups.add(reply, view, applier.term(), tick);
         } else {
             reply.failed(Failure.notApplied(closed, closedDetail(closed, view)));
@@ -296,12 +296,17 @@ final class ReadyProcessor implements ReadyHandler {
         reads.failAll(code, detail);
         changes.failAll(code, detail);
         transfers.failAll(code, detail);
-        storage.backups.failAll(code, detail);
+        if (code != ErrorCode.DIRECTORY_LOST) {
+            storage.backups.failAll(code, detail);
+        }
     }
 
     static String closedDetail(ErrorCode code, MemberView view) {
         if (code == ErrorCode.STATE_DIFFERS) {
             return "the store of this member differs from that of the majority";
+        }
+        if (code == ErrorCode.DIRECTORY_LOST) {
+            return "the data directory of this member is gone or is another one, so it serves only snapshots and serializable reads";
         }
         if (code != ErrorCode.MEMBER_REMOVED) {
             return "this member is shutting down";
@@ -319,6 +324,22 @@ final class ReadyProcessor implements ReadyHandler {
         if (closed == null) {
             close(ErrorCode.STATE_DIFFERS);
         }
+    }
+
+    /// Called after the log writer was abandoned.
+    void directoryLost() {
+        storage.backups.rescue(Long.parseUnsignedLong(config.self().clusterId(), 16));
+        storage.log.withhold();
+        handover.directoryLost();
+        handover.transferLeadership();
+        if (closed == null) {
+            close(ErrorCode.DIRECTORY_LOST);
+        }
+    }
+
+    /// A member without its directory exchanges messages only to hand over the leadership. Any thread.
+    boolean isWithdrawn() {
+        return storage.writer.isAbandoned() && !view.leads();
     }
 
     /// Called when this member was removed from the cluster.
@@ -355,12 +376,16 @@ final class ReadyProcessor implements ReadyHandler {
         changes.ticked(now);
         transfers.ticked(now);
         storage.backups.ticked(view, applier.term(), now);
-        storage.compactor.ticked(config.timing().tickMillis(), view, applier.term());
+        if (!storage.writer.isAbandoned()) {
+storage.compactor.ticked(config.timing().tickMillis(), view, applier.term());
         storage.compactor.maybeWriteIndex(storage.index, view, applier.term());
+}
         storage.writer.ticked();
         checkDisk();
         handover.avoidLeading();
-        storage.maintenance.ticked(config.timing().tickMillis());
+        if (!storage.writer.isAbandoned()) {
+storage.maintenance.ticked(config.timing().tickMillis());
+}
         parts.inbox.ticked(now, view.store()::wasRemoved);
         levels.applied(view.store());
         upkeep.announce();
@@ -522,7 +547,7 @@ final class ReadyProcessor implements ReadyHandler {
                 toApply.add(m);
             } else if (reportsUnsyncedTerm(m)) {
                 delayed.add(m);
-            } else {
+            } else if (!isWithdrawn()) {
                 journeys.sent(m);
                 counters.messagesSent.increment();
                 parts.transport.send(PreVoteHints.add(m, view, raft::term));

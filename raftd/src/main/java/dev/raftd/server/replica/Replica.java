@@ -111,6 +111,11 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     private final RepairRequests repairs;
     final ReplicaListeners listeners;
     private final SpareStore spare;
+    final FatalHandler fatal;
+    /// When a leader's heartbeat last arrived after this member had lost its directory.
+    volatile long ignoredLeaderTick;
+    /// Whether members of an earlier cluster with the same id know this one with other data.
+    private volatile boolean isSecondCluster;
     private volatile boolean diskFull;
     /// Completed once there are no pending requests.
     private volatile @Nullable CompletableFuture<Void> allAnswered;
@@ -141,7 +146,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         if (environment.budgets != null) {
             limiter.addTo(environment.budgets);
         }
-        FatalHandler fatal = environment.fatal;
+        fatal = environment.fatal;
         values = new StoredValues(log, stored.snapshots(), config.history().values(), environment, counters.valueReads);
         SnapshotFiles files = new SnapshotFiles(stored.snapshots(), values);
         StartingStore start = StartingStore.load(stored, files, values, preloaded);
@@ -232,10 +237,10 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     }
 
     private boolean isFitToLead() {
-        return recovered.isDone() && processor.isOpen() && !diskFull && !processor.handover().hasDiverged();
+        return recovered.isDone() && processor.isOpen() && !diskFull && !processor.handover().avoidsLeading();
     }
 
-    private void runOnLoop(Runnable action) {
+    void runOnLoop(Runnable action) {
         node.post(new Event.LoopAction(raft -> action.run()));
     }
 
@@ -387,6 +392,12 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     public boolean received(Message message) {
         counters.messagesReceived.increment();
         instruments.traffic().received(message);
+        if (processor.isWithdrawn()) {
+            if (message.type() == MessageType.MSG_HEARTBEAT) {
+                ignoredLeaderTick = processor.tick();
+            }
+            return true;
+        }
         if (message.type() == MessageType.MSG_PRE_VOTE && !monitor.failover.admitsPreVote(message, nanoTime.getAsLong())) {
             LockSupport.unpark(loop);
             return true;
@@ -478,7 +489,15 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
 
     /// Whether this member's store differs from that of the majority.
     boolean isWrong() {
-        return comparison.isWrong();
+        return comparison.isWrong() || isSecondCluster;
+    }
+
+    /// Stops serving clients, because this member has founded its cluster a second time.
+    void foundedTwice() {
+        if (!isSecondCluster) {
+            isSecondCluster = true;
+            stateDiffers(Collections.emptySortedSet());
+        }
     }
 
     /// The members in this member's store.

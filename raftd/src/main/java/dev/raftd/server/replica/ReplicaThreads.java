@@ -33,8 +33,8 @@ public final class ReplicaThreads implements AutoCloseable {
         this.log = log;
         this.fatal = fatal;
         this.drainMillisMax = drainMillisMax;
-        loop = Thread.ofPlatform().name("raft-loop").unstarted(() -> guarded(this::loop));
-        logWriter = Thread.ofPlatform().name("log-writer").unstarted(() -> guarded(this::write));
+        loop = Thread.ofPlatform().name("raft-loop").unstarted(() -> guarded(this::loop, fatal));
+        logWriter = Thread.ofPlatform().name("log-writer").unstarted(() -> guarded(this::write, replica.fatal));
     }
 
     public void start() {
@@ -47,7 +47,7 @@ public final class ReplicaThreads implements AutoCloseable {
         void run() throws InterruptedException;
     }
 
-    private void guarded(ThreadBody body) {
+    private static void guarded(ThreadBody body, FatalHandler fatal) {
         try {
             body.run();
         } catch (Throwable cause) {
@@ -89,7 +89,9 @@ public final class ReplicaThreads implements AutoCloseable {
             writer.idle();
         }
         replica.values.close();
-        log.close();
+        if (!writer.isAbandoned()) {
+            log.close();
+        }
     }
 
     /// Shuts down the replica: rejects new requests, transfers leadership, waits for pending requests and fails the rest, writes queued

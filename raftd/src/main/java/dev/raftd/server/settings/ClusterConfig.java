@@ -131,6 +131,15 @@ public record ClusterConfig(long id, String name, SortedMap<Long, Address> peers
         return launch.listed().entrySet().stream().filter(e -> !e.getValue().equals(launch.key())).map(Map.Entry::getKey).sorted().toList();
     }
 
+    /// This member's peer URL according to the settings; null if they give none.
+    public @Nullable String ownUrl() {
+        if (named != null && (named.advertised != null || !named.initial.isListed())) {
+            return named.advertised == null ? null : named.advertised.url();
+        }
+        return launch.listed().entrySet().stream().filter(e -> e.getValue().equals(launch.key())).map(Map.Entry::getKey).findFirst()
+                .orElse(repair == null ? null : repair.peerUrl.url());
+    }
+
     /// Whether the other listed members join this one if they are empty: with self-repair, or with the state `existing`.
     public boolean expectsOthersToJoin() {
         return repair != null || (!join.isEmpty() && launch.listed().size() > 1);

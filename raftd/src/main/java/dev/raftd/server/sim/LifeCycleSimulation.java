@@ -12,12 +12,20 @@ import java.util.Optional;
 ///
 /// Without self-repair, a member with the wrong data must refuse to start (`REFUSES`), and an operator then follows its advice. After
 /// each episode, every machine must be a voter with every acknowledged write (`RECOVERY`).
+///
+/// | invariant | meaning |
+/// |---|---|
+/// | `KNOWS_ITS_PLACE`, `NO_REGROUPING` | a member reports its move; members that have all moved elect no leader before an operator agrees |
+/// | `NOT_DISPLACED` | a clone is refused, and neither stops nor replaces its member |
+/// | `OWN_DIRECTORY` | a second after its directory is lost, a member neither serves nor writes; it keeps running, and does not lead |
 public final class LifeCycleSimulation {
     private static final int EPISODES = 3;
+    private static final long FENCE = 42;
 
     private final RepairWorld world;
     private final SeededRandom random;
     private final RepairScene scene;
+    private final PlaceFaults places;
     private final boolean repairs;
     private long lastId = 100;
 
@@ -26,6 +34,7 @@ public final class LifeCycleSimulation {
         this.repairs = repairs;
         random = world.random.fork("episodes");
         scene = new RepairScene(world, random);
+        places = new PlaceFaults(world, scene, random);
         world.machines.forEach(machine -> machine.repairsItself = repairs);
     }
 
@@ -41,17 +50,25 @@ public final class LifeCycleSimulation {
 
     private void play() {
         scene.write();
-        if (world.copy != null && !repairs) {
+        if (!repairs && (world.copy != null || random.percent(30))) {
+            world.beginHistory(RepairWorld.foundedBy(1));
             world.machines.getFirst().listed = 1;
             growFrom(world.machines.getFirst());
         }
         disturb();
         for (int i = 0; i < EPISODES; i++) {
             RepairMachine machine = random.pick(world.machines);
-            switch (random.below(world.copy == null ? 4 : 3)) {
+            switch (random.below(world.copy == null ? 8 : 7)) {
                 case 0 -> loseVolume(machine);
                 case 1 -> damageVolume(machine);
                 case 2 -> attachOtherVolume(scene.pick(2));
+                case 3 -> places.move();
+                case 4 -> places.missAddresses();
+                case 5 -> places.startClones();
+                case 6 -> {
+                    places.loseDirectory(machine);
+                    loseVolume(machine);
+                }
                 default -> forceNewCluster(machine);
             }
             disturb();
@@ -65,6 +82,14 @@ public final class LifeCycleSimulation {
 
     private void loseVolume(RepairMachine machine) {
         machine.replaceVolume(new SimDisk());
+        if (world.copy != null && machine.listed == 1) {
+            // after a switch, the fence must stop the import even if no member can call
+            world.separate(machine);
+            world.copy.source.rules.setAlarm(FENCE, true);
+            expectRefusal("source_fenced", machine);
+            world.copy.source.rules.setAlarm(FENCE, false);
+            world.separated.clear();
+        }
         replaceAfter("data_missing", machine);
     }
 
@@ -101,9 +126,7 @@ public final class LifeCycleSimulation {
         first.forcesNewCluster = false;
         if (!repairs) {
             othersThan(first).forEach(added -> admit(added, new MemberChange.Add(++lastId, added.url, false)));
-            // with a founder's options, it would start another cluster after losing its volume
-            first.joins = true;
-            first.listed = world.machines.size();
+            
         }
     }
 
@@ -118,7 +141,7 @@ public final class LifeCycleSimulation {
     private void expectRefusal(String code, RepairMachine machine) {
         machine.lastExit = null;
         machine.start();
-        scene.pass(2 * SECOND);
+        scene.pass(3 * SECOND);
         check(Optional.ofNullable(machine.lastExit).map(ExitReason::code).equals(Optional.of(code)), "REFUSES",
                 machine.name + " does not exit with " + code);
     }
@@ -126,19 +149,32 @@ public final class LifeCycleSimulation {
     /// The new member is started before the change is committed, and exits until then.
     private void admit(RepairMachine machine, MemberChange change) {
         machine.id = lastId;
-        machine.joins = true;
         machine.listed = world.machines.size();
+        if (world.copy == null && random.percent(30)) {
+            scene.await("the addition of " + machine.name, () -> {
+                propose(change);
+                return world.running().stream().allMatch(member -> member.replica.view().isMember(machine.id));
+            });
+            machine.joins = false;
+            expectRefusal("wrong_cluster", machine);
+            machine.stop();
+        }
+        machine.joins = true;
         machine.disk().crashAt(machine.disk().operations() + random.scaled(1, 100));
         machine.start();
         scene.await("the new member " + machine.name, () -> {
-            for (RepairMember member : world.running()) {
-                if (member.replica.view().leads() && !member.replica.view().isMember(machine.id)) {
-                    member.replica.requests().change(change, false, _ -> {});
-                }
-            }
+            propose(change);
             return world.running().stream().anyMatch(member -> member.id == machine.id && member.replica.isReady());
         });
     }
+
+    private void propose(MemberChange change) {
+for (RepairMember member : world.running()) {
+                if (member.replica.view().leads() && !member.replica.view().isMember(change.id())) {
+                    member.replica.requests().change(change, false, _ -> {});
+                }
+            }
+            }
 
     private List<RepairMachine> othersThan(RepairMachine machine) {
         return world.machines.stream().filter(other -> !other.equals(machine)).toList();

@@ -19,7 +19,8 @@ final class RepairMachine {
     static final long PAUSE_NANOS = 300 * RunParameters.MILLIS;
 
     final String name;
-    final String url;
+    /// Changes only through [#moveTo].
+    String url;
     // the options for the next process
     long id;
     /// The number of members in its list.
@@ -35,6 +36,7 @@ final class RepairMachine {
     ExitReason lastExit;
     private final RepairWorld world;
     private final int number;
+    private Address address;
     private SimDisk disk = new SimDisk();
     /// Increases when a process ends, which cancels its events.
     private long stops;
@@ -45,14 +47,43 @@ final class RepairMachine {
         this.listed = listed;
         id = number;
         name = "m" + number;
-        url = RepairWorld.address(number).url();
+        address = RepairWorld.address(number);
+        url = address.url();
+    }
+
+    Address address() {
+        return address;
+    }
+
+    /// Cuts the power, and gives the machine another address. All lists have that address from their next start on.
+    void moveTo(Address other) {
+        stop();
+        address = other;
+        url = other.url();
+        trace("moves to " + url);
+    }
+
+    /// Another machine with these options, and with a copy of the volume.
+    RepairMachine cloneAt(Address other) {
+        RepairMachine clone = new RepairMachine(world, number, listed);
+        clone.id = id;
+        clone.joins = joins;
+        clone.repairsItself = repairsItself;
+        clone.disk = disk.copy();
+        clone.moveTo(other);
+        return clone;
     }
 
     StartSettings settings() {
         SortedMap<Long, Address> list = RepairWorld.list(listed);
-        Address own = RepairWorld.address(number);
+        Address own = address;
+        world.machines.forEach(machine -> list.replace((long) machine.number, machine.address));
+        list.replace((long) number, own);
         Map<String, String> keys = new TreeMap<>();
-        list.forEach((key, address) -> keys.put(address.url(), key.toString()));
+        list.forEach((key, each) -> keys.put(each.url(), key.toString()));
+        if (!joins && list.remove((long) number) != null) {
+            list.put(id, own);
+        }
         ClusterConfig cluster = new ClusterConfig(id, name, joins ? new TreeMap<>() : list,
                 list.values().stream().filter(other -> joins && !other.equals(own)).toList(), null,
                 repairsItself ? new ClusterConfig.RepairSettings(own, RepairWorld.POLICY.limit(), false) : null,

@@ -10,14 +10,20 @@ import dev.raftd.server.archive.CommitHistory;
 import dev.raftd.server.follow.CopyDriver;
 import dev.raftd.server.incarnation.KnownPeers.HandshakeVerdict;
 import dev.raftd.server.incarnation.KnownPeers;
+import dev.raftd.server.incarnation.Occupant;
+import dev.raftd.server.incarnation.SenderRules;
 import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.membership.PeerProbe;
+import dev.raftd.server.process.ExitReason;
+import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.LostDataException;
 import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairRequest;
+import dev.raftd.server.replica.AddressKeeper;
 import dev.raftd.server.replica.ArchivedReplica;
 import dev.raftd.server.replica.Bootstrap;
+import dev.raftd.server.replica.DirectoryWatch;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.ReplicaConfig;
 import dev.raftd.server.replica.ReplicaListeners;
@@ -28,7 +34,13 @@ import dev.raftd.server.replica.Transport;
 import dev.raftd.server.startup.MemberFiles;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
+import dev.raftd.server.storage.OwnedDirectory;
 import dev.raftd.server.storage.Recovery;
+import dev.raftd.server.storage.StorageException;
+import dev.raftd.server.task.Task;
+import dev.raftd.server.transport.CallingMember;
+import dev.raftd.server.transport.PeerDirectory;
+import dev.raftd.why.CauseCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -38,6 +50,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A running member of the [RepairSimulation]: the daemon's replica, with a transport that passes whole messages to a URL.
@@ -59,11 +72,13 @@ final class RepairMember implements Transport {
     private @Nullable CopyDriver driver;
     private final Map<Long, Long> heardNanos = new TreeMap<>();
     private Map<Long, String> peerUrls = Map.of();
-    /// The senders that this member has accepted, whether it knows them or not.
-    private final Map<Long, String> senderUrls = new TreeMap<>();
+    private final SimAddresses addresses;
+    private final AddressKeeper keeper;
+    private final DirectoryWatch watch;
+    private final OwnedDirectory directory;
     private MemberView traced;
 
-    RepairMember(RepairWorld world, RepairMachine machine, DataDir dir, Recovery.Recovered recovered, Bootstrap bootstrap) {
+    RepairMember(RepairWorld world, RepairMachine machine, OwnedDirectory owned, DataDir dir, Recovery.Recovered recovered, Bootstrap bootstrap) {
         this.world = world;
         this.machine = machine;
         id = dir.identity().memberId();
@@ -71,6 +86,12 @@ final class RepairMember implements Transport {
         snapshots = new SnapshotFiles(recovered.snapshots());
         files = MemberFiles.start(dir, recovered, world.random::nextLong);
         known = files.knownPeers();
+        addresses = new SimAddresses(world, machine, id, new PeerDirectory(id, this::isRemoved));
+        directory = owned;
+        watch = new DirectoryWatch(owned, this::replica, this::fail);
+        if (world.checksPlaces) {
+            owned.pin();
+        }
         StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(id, machine.name, Identity.hex(clusterId), "sim",
                 new StatusResponse.Urls(machine.url, "http://client-" + machine.name), "memory");
         ReplicaConfig.ReplicaTiming timing = new ReplicaConfig.ReplicaTiming(RepairWorld.TICK_MILLIS, RepairWorld.ELECTION_TICKS,
@@ -83,11 +104,21 @@ final class RepairMember implements Transport {
                 world.backup == null ? List.of() : List.of(ArchivedReplica.recording(commits)),
                 new ReplicaListeners.Forwarding(() -> driver().forwarder(), this::forward));
         replica = new Replica(config, recovered, bootstrap,
-                new Replica.ReplicaEnvironment(_ -> this, task -> machine.after(RunParameters.MILLIS, task), RepairMember::fail,
+                new Replica.ReplicaEnvironment(_ -> this, task -> machine.after(RunParameters.MILLIS, task), watch,
                         world.events::nowNanos, PeerProbe.NONE, () -> machine.after(0, () -> stopAfterRemoval(dir))),
                 listeners);
         turns = new ReplicaTurns(replica);
         traced = replica.view();
+        keeper = new AddressKeeper(replica, recovered.log(), machine.settings().place(owned.disk(), known.self().current().startId()),
+                () -> addresses);
+    }
+
+    private Replica replica() {
+        return replica;
+    }
+
+    private boolean isRemoved(long peer) {
+        return replica.isRemoved(peer);
     }
 
     /// Starts the threads.
@@ -96,6 +127,35 @@ final class RepairMember implements Transport {
         driver = world.copy == null ? null : world.copy.start(this);
         machine.after(0, this::tick);
         machine.after(0, this::connect);
+        if (world.checksPlaces) {
+            List.of(keeper.task(), watch.task(machine.repairsItself)).forEach(task -> repeat(task, 0));
+        }
+    }
+
+    private void repeat(Task task, long pauseMillis) {
+        machine.after(pauseMillis * RunParameters.MILLIS, () -> {
+            repeat(task, task.periodMillis());
+            watched(task.run()::getAsLong);
+        });
+    }
+
+    private void watched(Runnable step) {
+        try {
+            step.run();
+        } catch (StorageException e) {
+            watch.halt(e);
+        }
+    }
+
+    Occupant asOccupant() {
+        return new Occupant(Occupant.Presence.MEMBER, Identity.hex(clusterId), id, known.self().current().startId(),
+                keeper.address().standing(peerUrls.getOrDefault(id, "")));
+    }
+
+    /// The handshakes that this member keeps sending to a URL.
+    Stream<CallingMember> callsTo(String url) {
+        return peerUrls.keySet().stream().filter(peer -> peer != id && addresses.directory().urlOf(peer).equals(url))
+                .map(peer -> new CallingMember(Identity.hex(clusterId), id, machine.url, peer, known.of(peer) != null));
     }
 
     SimBackup.MemberBackup backup() {
@@ -113,8 +173,19 @@ final class RepairMember implements Transport {
         });
     }
 
-    private static void fail(Throwable cause) {
+    private void fail(Throwable cause) {
+        ExitReason reason = ExitReason.of(cause);
+        boolean isClone = reason.code().equals(CauseCode.DUPLICATE_MEMBER.toString());
+        RepairWorld.check(!isClone || world.clones.contains(machine), "NOT_DISPLACED", machine.name + " takes itself for a clone");
+        if (isClone || (reason.exitStatus() == ExitStatus.CORRUPT && hasAlarm(CauseCode.DIRECTORY_LOST))) {
+            machine.exit(reason);
+            return;
+        }
         throw cause instanceof SimDisk.Crash crash ? crash : new AssertionError("a member stops because of " + cause, cause);
+    }
+
+    boolean hasAlarm(CauseCode code) {
+        return replica.instruments().alarms().list().stream().anyMatch(alarm -> alarm.code().equals(code.toString()));
     }
 
     private void stopAfterRemoval(DataDir dir) {
@@ -133,10 +204,16 @@ final class RepairMember implements Transport {
         boolean hasMore = true;
         while (hasMore) {
             hasMore = turns.loop(world.events.nowNanos());
-            hasMore |= turns.isWriterDue() && turns.write() == ReplicaTurns.WriterTurn.WORKED;
+            hasMore |= turns.isWriterDue() && write();
         }
         traceChanges();
         world.observe(this);
+    }
+
+    private boolean write() {
+        boolean[] hasWorked = {false};
+        watched(() -> hasWorked[0] = turns.write() == ReplicaTurns.WriterTurn.WORKED);
+        return hasWorked[0];
     }
 
     private void traceChanges() {
@@ -175,9 +252,9 @@ final class RepairMember implements Transport {
 
     /// Members connect to each other even if they have no message to send.
     private void connect() {
-        peerUrls.forEach((peer, url) -> {
+        peerUrls.keySet().forEach(peer -> {
             if (peer != id) {
-                world.send(machine, url, to -> {
+                world.send(machine, addresses.directory().urlOf(peer), to -> {
                     var _ = isAccepted(to, peer);
                 });
             }
@@ -191,11 +268,14 @@ final class RepairMember implements Transport {
         if (receiver == null || receiver.clusterId != clusterId || (receiver.id != expectedId && !receiver.replica.isRemoved(expectedId))) {
             return false;
         }
-        boolean isConfigured = peerUrls.containsKey(expectedId);
+        boolean isConfigured = peerUrls.containsKey(expectedId) && !addresses.detours().containsKey(expectedId);
         if (receiver.replica.isRemoved(id)) {
             if (isConfigured) {
                 replica.removalConfirmedBy(expectedId);
             }
+            return false;
+        }
+        if (receiver.id == expectedId && !passesAddressCheck(receiver, isConfigured)) {
             return false;
         }
         HandshakeVerdict verdict = receiver.id == expectedId
@@ -213,15 +293,32 @@ final class RepairMember implements Transport {
         }
         receiver.replica.peerSupports(id, levelMax);
         if (verdict == HandshakeVerdict.ACCEPTED && peerUrls.containsKey(id)) {
-            receiver.senderUrls.put(id, machine.url);
+            var _ = receiver.addresses.directory().addGuest(id, announcedUrl());
         }
         return verdict == HandshakeVerdict.ACCEPTED;
+    }
+
+    private String announcedUrl() {
+        return keeper.address().announced(peerUrls.getOrDefault(id, ""));
+    }
+
+    private boolean passesAddressCheck(RepairMember receiver, boolean isConfigured) {
+        SenderRules.Urls urls = receiver.addresses.directory().urlsOf(id, announcedUrl());
+        if (urls == null || receiver.known.check(id, known.self(), known.of(receiver.id)) != HandshakeVerdict.ACCEPTED) {
+            return true;
+        }
+        SenderRules rules = new SenderRules(Identity.hex(clusterId), id, known.self().current(), receiver.known.of(id), false, urls);
+        SenderRules.Verdict verdict = receiver.addresses.check(rules);
+        if (verdict == SenderRules.Verdict.DUPLICATE && isConfigured && equals(machine.member())) {
+            machine.run(() -> keeper.haltAsDuplicate(receiver.machine.name + " refuses it"));
+        }
+        return rules.urlAfter(verdict).isPresent();
     }
 
     @Override
     public void members(Map<Long, String> urls) {
         peerUrls = new TreeMap<>(urls);
-        senderUrls.keySet().removeIf(peer -> replica.isRemoved(peer));
+        addresses.directory().configure(urls);
     }
 
     @Override
@@ -233,7 +330,7 @@ final class RepairMember implements Transport {
     public void send(Message message) {
         boolean isSnapshot = message.type() == MessageType.MSG_SNAP;
         boolean[] hasArrived = {false};
-        world.send(machine, peerUrls.getOrDefault(message.to(), senderUrls.getOrDefault(message.to(), "")), to -> {
+        world.send(machine, addresses.directory().urlOf(message.to()), to -> {
             if (isAccepted(to, message.to())) {
                 RepairMember receiver = Objects.requireNonNull(to.member());
                 hasArrived[0] = (!isSnapshot || copySnapshot(message, receiver)) && receiver.replica.received(message);
@@ -267,6 +364,9 @@ final class RepairMember implements Transport {
             world.coverage.hit("snapshot sent");
             return true;
         } catch (IOException e) {
+            if (directory.findLoss() != null || receiver.directory.findLoss() != null) {
+                return false;
+            }
             throw new UncheckedIOException(e);
         }
     }

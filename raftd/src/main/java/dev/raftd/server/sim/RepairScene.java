@@ -61,6 +61,13 @@ final class RepairScene {
                         && world.running().stream().allMatch(member -> hasWrites(member, count)));
     }
 
+    /// Waits until a majority commits again.
+    void awaitCommit() {
+        long before = world.running().stream().mapToLong(member -> member.replica.revision()).max().orElse(0);
+        await("a commit on every running member", () -> world.machines.stream().filter(machine -> machine.process != null)
+                .allMatch(machine -> machine.member() instanceof RepairMember member && member.replica.revision() > before));
+    }
+
     void endFaults() {
         world.loseMessages(0);
         world.separated.clear();

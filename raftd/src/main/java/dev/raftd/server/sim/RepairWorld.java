@@ -2,6 +2,7 @@ package dev.raftd.server.sim;
 
 import dev.raftd.api.Member;
 import dev.raftd.quorum.MajorityConfig;
+import dev.raftd.server.incarnation.Occupant;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.MemberInfo;
 import dev.raftd.server.kv.StoreState;
@@ -26,6 +27,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The machines, network and clock of the scenarios in which members decide how to start, and the invariants that hold at every step.
@@ -62,6 +64,12 @@ final class RepairWorld {
     final SeededRandom random;
     final ReplicaConfig.ReplicaLimits limits;
     final List<RepairMachine> machines = new ArrayList<>();
+    /// Machines that run on a copy of another one's volume.
+    final List<RepairMachine> clones = new ArrayList<>();
+    /// Whether the members check their directories and addresses. Other scenarios change the files of running members.
+    boolean checksPlaces;
+    /// What a connection finds at an address that no machine has.
+    Occupant.Presence unusedAddresses = Occupant.Presence.NO_MEMBER;
     /// Peer URLs of the machines on one side of a partition.
     final Set<String> separated = new TreeSet<>();
     /// Null if the members have no `--backup-to`.
@@ -217,11 +225,24 @@ final class RepairWorld {
 
     /// Runs `arrival` on the machine at a URL after a delay, unless the message is lost.
     void send(RepairMachine from, String url, Consumer<RepairMachine> arrival) {
-        for (RepairMachine to : machines) {
-            if (to.url.equals(url) && isConnected(from, to) && !random.percent(lossPercent)) {
-                to.after(random.scaled(100_000, DELAY_NANOS_MAX), () -> arrival.accept(to));
-            }
+        RepairMachine to = at(url);
+        if (to != null && isConnected(from, to) && !random.percent(lossPercent)) {
+            to.after(random.scaled(100_000, DELAY_NANOS_MAX), () -> arrival.accept(to));
         }
+    }
+
+    @Nullable
+    RepairMachine at(String url) {
+        return Stream.concat(machines.stream(), clones.stream()).filter(machine -> machine.url.equals(url)).findFirst().orElse(null);
+    }
+
+    Occupant occupant(RepairMachine asker, String url) {
+        RepairMachine machine = at(url);
+        if (machine == null || !isConnected(asker, machine)) {
+            return Occupant.none(machine == null ? unusedAddresses : Occupant.Presence.UNREACHABLE);
+        }
+        RepairMember member = machine.member();
+        return member == null ? Occupant.none(Occupant.Presence.NO_MEMBER) : member.asOccupant();
     }
 
     static void check(boolean holds, String invariant, String detail) {

@@ -350,6 +350,20 @@ public final class SimDisk implements Disk {
     }
 
     @Override
+    public @Nullable Object fileKey(String name) {
+        return files.get(name);
+    }
+
+    /// Deletes everything, as another process would, and puts the files of `other` in its place. Open files stay usable.
+    public void replaceAllWith(SimDisk other) {
+        files.clear();
+        durableFiles.clear();
+        pending.clear();
+        other.files.forEach((name, file) -> replace(name, file.content()));
+        directories.forEach((name, directory) -> directory.replaceAllWith(other.directories.getOrDefault(name, new SimDisk())));
+    }
+
+    @Override
     public List<FileSize> list() {
         machine.requireUp();
         List<FileSize> list = new ArrayList<>(files.size());

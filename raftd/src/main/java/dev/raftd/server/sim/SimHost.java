@@ -5,16 +5,19 @@ import static java.util.Objects.requireNonNull;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.archive.ArchiveProbe;
+import dev.raftd.server.incarnation.Occupant;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.process.ExitReason;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.LostDataException;
+import dev.raftd.server.process.UnavailableException;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.SingleMemberCluster;
 import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.replica.Bootstrap;
 import dev.raftd.server.settings.ClusterConfig;
+import dev.raftd.server.startup.ImportRules;
 import dev.raftd.server.startup.SelfRepair;
 import dev.raftd.server.startup.StartHost;
 import dev.raftd.server.startup.StartPlan.Wait;
@@ -23,8 +26,10 @@ import dev.raftd.server.startup.StartRun;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.Identity;
+import dev.raftd.server.storage.OwnedDirectory;
 import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.Verdicts;
+import dev.raftd.server.transport.CallingMember;
 import dev.raftd.server.transport.FanOut.PeerAnswer;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +54,7 @@ final class SimHost implements StartHost, StartHost.Attempt {
     private @Nullable SelfRepair repair;
     private @Nullable PeerState published;
     private @Nullable DataDir dir;
+    private @Nullable OwnedDirectory owned;
     private boolean isNew;
     private Recovery.@Nullable Recovered recovered;
     private @Nullable RepairMember loaded;
@@ -125,6 +131,18 @@ final class SimHost implements StartHost, StartHost.Attempt {
     }
 
     @Override
+    public Occupant occupant(String peerUrl) {
+        return world.occupant(machine, peerUrl);
+    }
+
+    @Override
+    public @Nullable CallingMember listen(long millis) {
+        world.starts.sleep(millis * RunParameters.MILLIS);
+        return world.running().stream().filter(other -> world.isConnected(machine, other.machine))
+                .flatMap(other -> other.callsTo(machine.url)).findFirst().orElse(null);
+    }
+
+    @Override
     public ArchiveFinding archive() {
         return world.backup == null ? new ArchiveFinding.Absent() : ArchiveProbe.probe(world.backup.target);
     }
@@ -164,7 +182,8 @@ final class SimHost implements StartHost, StartHost.Attempt {
     }
 
     @Override
-    public void importSource(StartPlan.Import plan, @Nullable SelfRepair current) throws RecoveryException {
+    public void importSource(StartPlan.Import plan, @Nullable SelfRepair current) throws RecoveryException, UnavailableException {
+        ImportRules.requireUnfenced(requireNonNull(world.copy).source.rules.alarms(), List.of());
         requireNonNull(world.copy).importInto(machine, plan);
     }
 
@@ -194,7 +213,8 @@ final class SimHost implements StartHost, StartHost.Attempt {
 
     @Override
     public Recovery.Recovered open(Identity identity) {
-        dir = DataDir.open(machine.disk(), identity);
+        owned = new OwnedDirectory(machine.disk());
+        dir = DataDir.open(owned.disk(), identity);
         isNew = dir.isNew();
         recovered = Recovery.open(dir, RepairWorld.LOG);
         return recovered;
@@ -204,7 +224,7 @@ final class SimHost implements StartHost, StartHost.Attempt {
     public StoreState load(Bootstrap bootstrap) {
         world.coverage.hit("start: " + (!isNew ? "CONTINUE" : bootstrap.founders().isEmpty() ? "JOIN" : "FOUND"));
         try {
-            loaded = new RepairMember(world, machine, requireNonNull(dir), requireNonNull(recovered), bootstrap);
+            loaded = new RepairMember(world, machine, requireNonNull(owned), requireNonNull(dir), requireNonNull(recovered), bootstrap);
         } catch (RuntimeException e) {
             // no fault damages a store, so self-repair must not hide this
             throw new AssertionError(e);

@@ -1,5 +1,6 @@
 package dev.raftd.server.startup;
 
+import dev.raftd.lab.Lab.LabEvent.Note;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.CopyImport;
 import dev.raftd.server.recovery.Founders.Founder;
@@ -8,6 +9,7 @@ import dev.raftd.server.recovery.FoundersOrigin;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.settings.Address;
 import dev.raftd.server.settings.ClusterConfig;
+import dev.raftd.server.storage.AddressFiles;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.DataDirRewrite;
 import dev.raftd.server.storage.Disk;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// @param founders  empty unless the directory was restored, and has not been started yet
 /// @param listFault why the list of members does not describe this one; checked only if the start uses that list
 record DirectoryFacts(Set<Mark> marks, StartHost.Surroundings surroundings, @Nullable Identity owner, @Nullable StorageException fault,
-        List<RestoredFounder> founders, FoundersOrigin origin, @Nullable UsageException listFault) implements StartFacts.Stage {
+        List<RestoredFounder> founders, FoundersOrigin origin, @Nullable UsageException listFault, LastRun lastRun) implements StartFacts.Stage {
     enum Mark {
         IDENTITY_FILE,
         DATA,
@@ -39,6 +41,9 @@ record DirectoryFacts(Set<Mark> marks, StartHost.Surroundings surroundings, @Nul
         /// It certainly holds a cluster that never was a copy. Read only with `--follow`.
         ORDINARY_CLUSTER
     }
+
+    /// @param duplicate why an earlier process took the directory for a clone; null if none did
+    record LastRun(AddressFiles.@Nullable Note address, @Nullable StorageException duplicate) {}
 
     /// @param urls the addresses in the settings that lead to this founder
     record RestoredFounder(long id, @Nullable String peerUrl, List<Address> urls) {}
@@ -52,10 +57,12 @@ record DirectoryFacts(Set<Mark> marks, StartHost.Surroundings surroundings, @Nul
         StorageException fault = null;
         List<RestoredFounder> founders = List.of();
         FoundersOrigin origin = FoundersOrigin.CHOSEN;
+        LastRun lastRun = new LastRun(null, null);
         try {
             Disk root = host.existingDirectory();
             if (root != null) {
                 readMarks(root, marks);
+                lastRun = new LastRun(new AddressFiles(root).note(), new AddressFiles(root).duplicate());
                 if (!isChecked && !settings.forcesNewCluster() && !marks.contains(Mark.UNFINISHED_CREATION)) {
                     founders = founders(root, settings);
                     origin = FoundersOrigin.read(root);
@@ -72,7 +79,7 @@ record DirectoryFacts(Set<Mark> marks, StartHost.Surroundings surroundings, @Nul
         }
         boolean usesList = owner == null || (!isChecked && settings.cluster().repair() != null);
         return new DirectoryFacts(marks, host.surroundings(), owner, fault, founders, origin,
-                usesList ? listFault(settings.cluster()) : null);
+                usesList ? listFault(settings.cluster()) : null, lastRun);
     }
 
     private static void readMarks(Disk root, Set<Mark> marks) {

@@ -44,6 +44,10 @@ record DirectoryRules(StartSettings settings, DirectoryFacts directory, @Nullabl
             requireOwnData();
             return new StartPlan.ForceNewCluster(false);
         }
+        StorageException duplicate = directory.lastRun().duplicate();
+        if (duplicate != null && directory.has(Mark.DATA)) {
+            throw duplicate;
+        }
         new RestoredRules(settings, directory.founders(), directory.origin()).check();
         if (directory.has(Mark.ORDINARY_CLUSTER)) {
             throw OpenDataRules.notACopy(settings);

@@ -1,5 +1,7 @@
 package dev.raftd.server.startup;
 
+import dev.raftd.MemberIds;
+import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.server.process.LostDataException;
 import dev.raftd.server.process.RemovedException;
@@ -10,12 +12,56 @@ import dev.raftd.server.settings.ClusterConfig;
 import dev.raftd.server.settings.DerivedIds;
 import dev.raftd.server.startup.DirectoryFacts.Mark;
 import dev.raftd.server.startup.StartFacts.Progress;
+import dev.raftd.server.storage.AddressFiles;
 import dev.raftd.server.storage.Identity;
+import dev.raftd.server.transport.CallingMember;
 import org.jspecify.annotations.Nullable;
 
 /// The stage of [StartPlan#of] that decides to which cluster the member belongs. A missing directory is created only afterwards.
 record EntryRules(StartSettings settings, DirectoryFacts directory, @Nullable MemberAnswers answers) {
+    /// Members retry a closed port every 100 ms. Each new cluster of one member starts this much later.
+    private static final long BRIEF_LISTENING_MILLIS = 250;
+    /// Members of 0.4.0, and those behind a proxy, retry every second.
+    static final long LISTENING_MILLIS = 2_000;
+
     StartPlan enter(Progress progress) throws UsageException, UnavailableException, RemovedException, LostDataException {
+        StartPlan plan = entry(progress);
+        Identity owner = directory.owner();
+        AddressFiles.Note address = directory.lastRun().address();
+        // nobody else can be at a URL on which this process may listen
+        return progress == Progress.CHECKED && owner != null && address != null && isClaimed(owner, address) && address.hasPeers()
+                
+                && !address.actualUrl().equals(settings.listenUrl()) ? new StartPlan.LookForTwin(owner, address.actualUrl(), plan) : plan;
+    }
+
+    /// Otherwise the start reports that the directory belongs to another member.
+    private boolean isClaimed(Identity owner, AddressFiles.Note address) {
+        return owner.memberId() == settings.id() || address.key().equals(settings.cluster().launch().key());
+    }
+
+    /// If the URL does not answer, the peers decide.
+    static StartPlan unlessTwin(StartFacts.Twin facts) {
+        StartPlan.LookForTwin asked = facts.asked();
+        return facts.occupant().is(Identity.hex(asked.owner().clusterId()), asked.owner().memberId())
+                ? new StartPlan.MarkDuplicate(MemberIds.member(asked.owner().memberId()) + " was found running at " + asked.url())
+                : asked.then();
+    }
+
+    static StartPlan unlessCalled(StartSettings settings, StartFacts.Called facts) throws UnavailableException, LostDataException {
+        CallingMember caller = facts.caller();
+        if (caller == null) {
+            return facts.asked().then();
+        }
+        String finding = MemberIds.member(caller.id()) + (caller.url().isEmpty() ? "" : " at " + caller.url()) + " expects "
+                + MemberIds.member(caller.expectedId()) + " of cluster " + caller.clusterId() + " on this peer port";
+        if (caller.hasMet()) {
+            throw LostDataException.stillExpected(finding, caller.expectedId(), settings.dir());
+        }
+        throw new UnavailableException("wrong_cluster", finding + ", so this member does not found a second cluster; start it with --join, "
+                + "or with all members and --initial-cluster-state existing; a separate cluster needs another peer URL");
+    }
+
+    private StartPlan entry(Progress progress) throws UsageException, UnavailableException, RemovedException, LostDataException {
         ClusterConfig cluster = settings.cluster();
         if (cluster.repair() != null && progress == Progress.CHECKED) {
             return new StartPlan.Survey();
@@ -29,7 +75,11 @@ record EntryRules(StartSettings settings, DirectoryFacts directory, @Nullable Me
         }
         Address listed = cluster.peers().get(cluster.id());
         if (imports()) {
-            return new StartPlan.Import(cluster.id(), listed == null ? settings.listenUrl() : listed.url());
+            return new StartPlan.Listen(LISTENING_MILLIS, new StartPlan.Import(cluster.id(), listed == null ? settings.listenUrl() : listed.url()));
+        }
+        if (settings.foundsCopy()) {
+            throw new UsageException("--follow: an interrupted start has left files in " + settings.dir() + "; before the import, run: "
+                    + settings.setAsideCommand());
         }
         if (listed == null) {
             throw new UsageException("--peers: the data directory " + settings.dir()
@@ -71,11 +121,21 @@ record EntryRules(StartSettings settings, DirectoryFacts directory, @Nullable Me
             }
         }
         String objection = list.objectionToFounding(ownUrl);
+        Member expected = objection == null ? null : list.expectedAt(ownUrl);
+        if (expected != null && expected.clientUrl() != null) {
+            throw LostDataException.stillExpected(String.valueOf(objection), expected.id(), settings.dir());
+        }
+        if (expected != null) {
+            throw new UnavailableException("wrong_cluster", objection + ", and has added this member, so it does not found a second one; "
+                    + "start it with --initial-cluster-state existing");
+        }
         if (objection != null) {
             throw new UnavailableException("wrong_cluster", objection + ", so this member does not found a second one; to keep that "
                     + "cluster, add this member with 'raftctl members add', and start it with --initial-cluster-state existing; "
                     + "otherwise stop that member, and run 'raftd recover set-aside' on its data directory");
         }
-        return new StartPlan.Found(new Identity(settings.id(), list.clusterId()));
+        StartPlan found = new StartPlan.Found(new Identity(settings.id(), list.clusterId()));
+        // self-repair has listened already
+        return list.others().isEmpty() && settings.cluster().repair() == null ? new StartPlan.Listen(BRIEF_LISTENING_MILLIS, found) : found;
     }
 }

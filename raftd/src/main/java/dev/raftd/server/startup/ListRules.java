@@ -10,6 +10,7 @@ import dev.raftd.raftpb.EntryType;
 import dev.raftd.server.kv.StateMachine;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.storage.Identity;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -67,13 +68,29 @@ public record ListRules(long clusterId, List<String> others, Map<String, Members
         List<String> foreign = foreign();
         boolean exists = others.stream().anyMatch(url -> !foreign.contains(url) && acceptsWrites(url));
         int size = others.size() + 1;
-        // A founder that cannot get a quorum, or that the other cluster misses as a voter, runs so that 'raftctl why' can compare its list.
-        if (exists || size - foreign.size() < MajorityConfig.quorum(size)) {
-            return null;
-        }
-        return foreign.stream().filter(this::acceptsWrites)
-                .filter(url -> membersAt(url).stream().noneMatch(member -> !member.learner() && member.peerUrl().equals(ownUrl)))
-                .findFirst().map(this::describe).orElse(null);
+        Member expected = expectedAt(ownUrl);
+        // a founder with a mistake in its list runs if it cannot get a quorum, so that 'raftctl why' can compare the lists
+        boolean isMistaken = expected != null && !expected.learner() && expected.clientUrl() == null
+                && size - foreign.size() < MajorityConfig.quorum(size);
+        return exists || isMistaken ? null : foreign.stream().filter(this::isEstablished).findFirst().map(this::describe).orElse(null);
+    }
+
+    /// The member that another cluster has at this URL, preferably one that was just added; null for none.
+    @Nullable
+    Member expectedAt(String ownUrl) {
+        return foreign().stream().filter(this::isEstablished).flatMap(url -> membersAt(url).stream())
+                .filter(member -> member.peerUrl().equals(ownUrl)).max(Comparator.comparing(Member::learner)).orElse(null);
+    }
+
+    /// Why a member that is told to join must not run a cluster that has never had a leader; null if it may.
+    @Nullable
+    String objectionToContinuing() {
+        return foreign().size() < answers.size() ? null : foreign().stream().filter(this::isEstablished).findFirst().map(this::describe).orElse(null);
+    }
+
+    /// A client URL is stored only through a leader.
+    private boolean isEstablished(String url) {
+        return acceptsWrites(url) || membersAt(url).stream().anyMatch(member -> member.clientUrl() != null);
     }
 
     private List<String> foreign() {

@@ -122,6 +122,10 @@ public record ListenAddresses(MemberConfig config, MemberTls tls) {
         }
     }
 
+    void bindPeers(SecurablePort port) throws UnavailableException {
+        bind(role -> role == ListenerRole.PEERS ? port : (_, unbound, _) -> unbound);
+    }
+
     private static void warnIfUnprotected(AddressGroup group, Address address) {
         TlsSettings settings = group.tls.settings();
         if (!address.isSecure() && group.role != ListenerRole.METRICS && (settings.canServe() || settings.demandsCertificate())) {

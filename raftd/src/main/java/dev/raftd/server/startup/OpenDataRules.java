@@ -6,7 +6,6 @@ import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.process.LostDataException;
 import dev.raftd.server.process.UnavailableException;
 import dev.raftd.server.process.UsageException;
-import dev.raftd.server.recovery.PrintedCommand;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.replica.Bootstrap;
 import dev.raftd.server.settings.ClusterConfig;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The stages of [StartPlan#of] that need the log, the loaded store, and the store after the replay.
 record OpenDataRules(StartSettings settings, @Nullable MemberAnswers answers) {
-    StartPlan load(StartFacts.OpenLog log) throws LostDataException, UnavailableException, UsageException {
+    StartPlan load(StartFacts.OpenLog log) throws LostDataException, UnavailableException, UsageException, RecoveryException {
         ClusterConfig cluster = settings.cluster();
         LostDataException.throwIfRolledBack(cluster.id(), log.rollback());
         // a copy of a running member's directory has the current incarnation, so only this reveals it
@@ -37,6 +36,16 @@ record OpenDataRules(StartSettings settings, @Nullable MemberAnswers answers) {
             }
             answers.toJoin(settings).members().forEach(member -> urls.put(member.id(), member.peerUrl()));
             return new StartPlan.LoadStore(Bootstrap.joining(urls));
+        }
+        if (log.state().term() <= 1 && !log.isRestored() && !cluster.join().isEmpty() && cluster.repair() == null) {
+            if (answers == null) {
+                return new StartPlan.AskMembers(cluster.otherPeerUrls(), false);
+            }
+            String objection = answers.comparedWith(log.clusterId()).objectionToContinuing();
+            if (objection != null) {
+                throw RecoveryException.otherMembers(settings.dir() + " holds a cluster that this member has founded, and that has never had a "
+                        + "leader, but " + objection + "; to join that cluster, start the member again after: " + settings.setAsideCommand());
+            }
         }
         if (log.lastIndex() > 0 || !log.state().isEmpty()) {
             return new StartPlan.LoadStore(Bootstrap.joining(Map.of()));
@@ -85,7 +94,7 @@ record OpenDataRules(StartSettings settings, @Nullable MemberAnswers answers) {
             throw RecoveryException.otherMembers(settings.dir() + " holds a cluster that " + finding + ", but " + objection
                     + "; to keep the data, list only this member, and add the others with 'raftctl members add'; "
                     + "to start in the listed cluster without this data, run: "
-                    + PrintedCommand.join("raftd", "recover", "set-aside", settings.dir().toString()));
+                    + settings.setAsideCommand());
         }
     }
 

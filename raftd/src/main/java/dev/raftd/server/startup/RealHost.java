@@ -2,6 +2,7 @@ package dev.raftd.server.startup;
 
 import dev.raftd.api.MembersResponse;
 import dev.raftd.server.archive.ArchiveFinding;
+import dev.raftd.server.incarnation.Occupant;
 import dev.raftd.server.process.ExitReason;
 import dev.raftd.server.process.ProcessExit;
 import dev.raftd.server.process.UnavailableException;
@@ -18,18 +19,22 @@ import dev.raftd.server.source.SourceDialer;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.tls.MemberTls;
+import dev.raftd.server.transport.CallingMember;
 import dev.raftd.server.transport.ClusterClient;
 import dev.raftd.server.transport.FanOut.PeerAnswer;
 import dev.raftd.server.transport.FanOut;
+import dev.raftd.server.transport.OccupantProbe;
 import dev.raftd.server.transport.PeerDialer;
 import dev.raftd.server.transport.RepairClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +59,8 @@ public final class RealHost implements StartHost {
     private final Options options;
     private final RepairSurvey survey;
     private final WaitingMember waiting;
+    /// Members that the settings may not list, but that should learn why the start fails.
+    private final Set<String> witnesses = new LinkedHashSet<>();
 
     /// The settings that matter only before the member runs.
     ///
@@ -149,6 +156,24 @@ public final class RealHost implements StartHost {
     }
 
     @Override
+    public Occupant occupant(String peerUrl) {
+        Occupant found = OccupantProbe.ask(dialer, peerUrl);
+        if (found.presence() == Occupant.Presence.MEMBER) {
+            witnesses.add(peerUrl);
+        }
+        return found;
+    }
+
+    @Override
+    public @Nullable CallingMember listen(long millis) throws UsageException, UnavailableException {
+        CallingMember caller = waiting.listen(millis);
+        if (caller != null) {
+            witnesses.add(caller.url());
+        }
+        return caller;
+    }
+
+    @Override
     public ArchiveFinding archive() throws InterruptedException {
         return waiting.advisor().archive(PAUSE);
     }
@@ -224,6 +249,6 @@ public final class RealHost implements StartHost {
     }
 
     public ProcessExit exitOf(ClusterConfig cluster) {
-        return new ProcessExit(cluster.id(), dir, config.process().removedStatus(), cluster.otherPeerUrls(), dialer);
+        return new ProcessExit(cluster.id(), dir, config.process().removedStatus(), Stream.concat(cluster.otherPeerUrls().stream(), witnesses.stream()).distinct().toList(), dialer);
     }
 }

@@ -1,10 +1,12 @@
 package dev.raftd.server.startup;
 
+import dev.raftd.lab.Lab.LabEvent.Note;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.repair.RepairIds;
 import dev.raftd.server.settings.Address;
 import dev.raftd.server.settings.ClusterConfig;
 import dev.raftd.server.settings.DerivedIds;
+import dev.raftd.server.storage.AddressFiles;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -37,10 +39,12 @@ record RepairPlan(String name, String peerUrl, List<String> others, String token
     }
 
     /// The settings with which an operator would start the admitted member.
-    ClusterConfig admitted(ClusterConfig given, StartPlan.Admit admit, @Nullable String leaderUrl) throws UsageException {
+    ///
+    /// @param lastRun identifies a repaired member after a move, because its id stems from its former URL
+    ClusterConfig admitted(ClusterConfig given, StartPlan.Admit admit, @Nullable String leaderUrl, AddressFiles.@Nullable Note lastRun) throws UsageException {
         long id = admit.id();
         if (admit.kind() == StartPlan.Admit.Kind.CONTINUE && given.named() == null && id != given.id() && id != founderId
-                && !RepairIds.isFor(peerUrl, id)) {
+                && !RepairIds.isFor(peerUrl, id) && (lastRun == null || !lastRun.key().equals(given.launch().key()))) {
             // the start then reports that the directory belongs to another member
             return given;
         }

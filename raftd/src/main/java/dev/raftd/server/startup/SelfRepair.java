@@ -12,6 +12,7 @@ import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairNote.NoteStage;
 import dev.raftd.server.repair.RepairNote;
+import dev.raftd.server.storage.AddressFiles;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.Identity;
@@ -123,7 +124,7 @@ public final class SelfRepair {
         } else if (admit.kind() == StartPlan.Admit.Kind.FOUND) {
             LOG.info("self-repair: starting as a founder of a new cluster");
         }
-        return settings.with(plan.admitted(settings.cluster(), admit, leaderUrl));
+        return settings.with(plan.admitted(settings.cluster(), admit, leaderUrl, new AddressFiles(root).note()));
     }
 
     /// Returns the settings from before the admission.

@@ -18,6 +18,7 @@ import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.RealDisk;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -64,6 +65,8 @@ final class SourceImport {
             long startMillis = System.currentTimeMillis();
             // afterwards, the member's snapshot has everything that was complete at this time
             var _ = source.revision();
+            List<Long> corruptIds = source.refresh().corruptIds();
+            ImportRules.requireUnfenced(corruptIds, corruptIds.isEmpty() ? List.of() : source.voters());
             try (DownloadedSnapshot snapshot = source.snapshot(SPACE_FACTOR, progress)) {
                 progress.accept(new ArchiveProgress("reading", 0, 0));
                 KvStore store = CopyImport.store(snapshot.file(), source.url(), config.storage().size().indexBytesMax());

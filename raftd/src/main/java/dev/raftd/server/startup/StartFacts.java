@@ -2,10 +2,12 @@ package dev.raftd.server.startup;
 
 import dev.raftd.raftpb.HardState;
 import dev.raftd.server.archive.ArchiveFinding;
+import dev.raftd.server.incarnation.Occupant;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairNote;
+import dev.raftd.server.transport.CallingMember;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +30,12 @@ public record StartFacts(StartSettings settings, Progress progress, Stage stage,
         REPLACED
     }
 
-    sealed interface Stage permits DirectoryFacts, Round, LeaderAnswer, OpenLog, LoadedStore, ReplayedStore, Failed {}
+    sealed interface Stage permits DirectoryFacts, Twin, Called, Round, LeaderAnswer, OpenLog, LoadedStore, ReplayedStore, Failed {}
+
+    record Twin(StartPlan.LookForTwin asked, Occupant occupant) implements Stage {}
+
+    /// @param caller null if no running member has connected
+    record Called(StartPlan.Listen asked, @Nullable CallingMember caller) implements Stage {}
 
     /// A round of self-repair.
     ///
@@ -49,7 +56,7 @@ public record StartFacts(StartSettings settings, Progress progress, Stage stage,
 
     /// @param rollback          describes a stored verdict that the directory was rolled back; null for none
     /// @param acknowledgedIndex the last entry that the leader knows this member to have; 0 without self-repair
-    record OpenLog(long clusterId, long lastIndex, HardState state, @Nullable String rollback, long acknowledgedIndex) implements Stage {}
+    record OpenLog(long clusterId, long lastIndex, HardState state, @Nullable String rollback, long acknowledgedIndex, boolean isRestored) implements Stage {}
 
     /// @param wasAlwaysAlone false if no other member is listed, and for restored data, because etcd's does not tell its former members
     record LoadedStore(long clusterId, boolean isCopy, long lastIndex, boolean wasAlwaysAlone) implements Stage {}

@@ -2,6 +2,7 @@ package dev.raftd.server.startup;
 
 import dev.raftd.api.MembersResponse;
 import dev.raftd.server.archive.ArchiveFinding;
+import dev.raftd.server.incarnation.Occupant;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.process.UnavailableException;
 import dev.raftd.server.process.UsageException;
@@ -14,6 +15,7 @@ import dev.raftd.server.settings.ClusterConfig;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.Recovery;
+import dev.raftd.server.transport.CallingMember;
 import dev.raftd.server.transport.FanOut.PeerAnswer;
 import java.nio.file.Path;
 import java.util.List;
@@ -62,6 +64,12 @@ public interface StartHost {
 
     /// The answers by peer URL, about the member with this id.
     Map<String, PeerState> states(List<String> urls, long id) throws InterruptedException;
+
+    Occupant occupant(String peerUrl);
+
+    /// The first running member that connects to the peer port in this time; null for none.
+    @Nullable
+    CallingMember listen(long millis) throws UsageException, UnavailableException;
 
     ArchiveFinding archive() throws InterruptedException;
 

@@ -57,7 +57,16 @@ public sealed interface StartPlan {
     /// A round of self-repair: inspects the directory, and asks the listed members and the archive.
     record Survey() implements StartPlan {}
 
+    /// Locks the directory, and asks who answers where its member last ran.
+    record LookForTwin(Identity owner, String url, StartPlan then) implements StartPlan {}
+
+    /// Opens the peer port for a moment, because a member that lists no others has nobody to ask whether it belongs to a cluster.
+    record Listen(long millis, StartPlan then) implements StartPlan {}
+
     // steps before the directory is opened
+
+    /// Marks the directory as a copy of a running member's, and exits.
+    record MarkDuplicate(String evidence) implements StartPlan {}
 
     record DiscardImport() implements StartPlan {}
 
@@ -99,6 +108,8 @@ public sealed interface StartPlan {
                 case DirectoryFacts directory when facts.progress().compareTo(Progress.CHECKED) < 0 ->
                     new DirectoryRules(settings, directory, facts.answers()).check(facts.progress());
                 case DirectoryFacts directory -> new EntryRules(settings, directory, facts.answers()).enter(facts.progress());
+                case StartFacts.Twin twin -> EntryRules.unlessTwin(twin);
+                case StartFacts.Called called -> EntryRules.unlessCalled(settings, called);
                 case StartFacts.Round round -> new SelfRepairRules(round).decide(settings);
                 case StartFacts.LeaderAnswer answer -> SelfRepairRules.answered(answer);
                 case StartFacts.OpenLog log -> open.load(log);

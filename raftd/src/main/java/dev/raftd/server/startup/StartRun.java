@@ -12,10 +12,13 @@ import dev.raftd.server.repair.RepairNote;
 import dev.raftd.server.replica.Bootstrap;
 import dev.raftd.server.settings.ClusterConfig;
 import dev.raftd.server.startup.StartFacts.Progress;
+import dev.raftd.server.storage.AddressFiles;
 import dev.raftd.server.storage.DataDirRewrite;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.Recovery;
+import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.storage.Verdicts;
+import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -101,6 +104,14 @@ public final class StartRun {
                 yield decide();
             }
             case StartPlan.Survey _ -> survey();
+            case StartPlan.LookForTwin question -> {
+                // without the lock, the answer could come from the previous process on this very directory
+                try (DataDirRewrite _ = lock()) {
+                    yield planFor(new StartFacts.Twin(question, host.occupant(question.url())));
+                }
+            }
+            case StartPlan.Listen question -> planFor(new StartFacts.Called(question, host.listen(question.millis())));
+            case StartPlan.MarkDuplicate(String evidence) -> new StartPlan.Refuse(new AddressFiles(host.directory()).markDuplicate(evidence));
             case StartPlan.DiscardImport _ -> {
                 DataDirRewrite.discardUnfinished(host.directory());
                 yield readDirectory();
@@ -147,7 +158,19 @@ public final class StartRun {
     }
 
     private StartPlan decide() {
-        return StartPlan.of(new StartFacts(settings, progress, requireNonNull(stage), answers));
+        return planFor(requireNonNull(stage));
+    }
+
+    private StartPlan planFor(StartFacts.Stage facts) {
+        return StartPlan.of(new StartFacts(settings, progress, facts, answers));
+    }
+
+    private DataDirRewrite lock() throws UsageException {
+        try {
+            return DataDirRewrite.lock(host.directory());
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot open the data directory " + settings.dir());
+        }
     }
 
     private StartPlan readDirectory() throws UsageException, RecoveryException {
@@ -177,7 +200,7 @@ public final class StartRun {
         opened = new Opened(identity.clusterId(), log, stage instanceof DirectoryFacts found && found.has(DirectoryFacts.Mark.RESTORED));
         String rollback = files.verdicts().has(Verdicts.Kind.ROLLED_BACK) ? files.verdicts().describe(Verdicts.Kind.ROLLED_BACK) : null;
         return decide(new StartFacts.OpenLog(identity.clusterId(), log.lastIndex(), log.initialState().hardState(), rollback,
-                repair == null ? 0 : repair.acknowledgedIndex()));
+                repair == null ? 0 : repair.acknowledgedIndex(), opened.isRestored));
     }
 
     private StartPlan load(Bootstrap bootstrap, Opened files) {

@@ -1,6 +1,11 @@
 package dev.raftd.server.startup;
 
+import dev.raftd.server.incarnation.OwnAddress;
+import dev.raftd.server.recovery.PrintedCommand;
+import dev.raftd.server.replica.AddressKeeper;
 import dev.raftd.server.settings.ClusterConfig;
+import dev.raftd.server.storage.AddressFiles;
+import dev.raftd.server.storage.Disk;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -20,5 +25,16 @@ public record StartSettings(ClusterConfig cluster, Path dir, String listenUrl, L
 
     StartSettings with(ClusterConfig other) {
         return new StartSettings(other, dir, listenUrl, sources, forcesNewCluster);
+    }
+
+    String setAsideCommand() {
+        return PrintedCommand.join("raftd", "recover", "set-aside", dir.toString());
+    }
+
+    /// Where the settings place the member.
+    public AddressKeeper.Place place(Disk directory, long startId) {
+        boolean isSpecific = !listenUrl.matches("https?://((0\\.0\\.0\\.0|\\[::]):\\d+|.*:0)");
+        return new AddressKeeper.Place(new OwnAddress(cluster.ownUrl(), isSpecific ? listenUrl : null), cluster.launch().key(),
+                cluster.otherListedUrls(), new AddressFiles(directory), startId);
     }
 }

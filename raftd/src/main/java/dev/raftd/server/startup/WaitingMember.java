@@ -3,13 +3,16 @@ package dev.raftd.server.startup;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.Problem;
 import dev.raftd.api.RecoveryAdvice;
+import dev.raftd.server.net.ListenerRole;
 import dev.raftd.server.process.ServiceManager;
 import dev.raftd.server.process.UnavailableException;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.PrintedCommand;
 import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.repair.PeerState;
+import dev.raftd.server.settings.Address;
 import dev.raftd.server.storage.RealDisk;
+import dev.raftd.server.transport.CallingMember;
 import dev.raftd.server.transport.PeerDialer;
 import dev.raftd.server.transport.WaitingPorts;
 import dev.raftd.why.CauseCode;
@@ -84,6 +87,20 @@ final class WaitingMember {
         } catch (UsageException | UnavailableException e) {
             // the start reports it again after the import, which is then not repeated
             LOG.warn("{}", e.getMessage());
+        }
+    }
+
+    /// Leaves the client ports closed, because programs take an open one for a started member.
+    @Nullable
+    CallingMember listen(long millis) throws UsageException, UnavailableException {
+        if (addresses.config().listeners().peers().stream().anyMatch(Address::isSecure)) {
+            addresses.selfSign(RealDisk.open(dir));
+        }
+        // to self-repair, this is a member with other settings, and not one that has lost data
+        try (WaitingPorts peerPorts = new WaitingPorts(new PeerState(PeerState.Phase.EMPTY, 0, List.of(), null, 0),
+                Problem.of(503, CauseCode.REPAIR_WAITING.toString(), "the member is starting", null, "retry"))) {
+            addresses.bindPeers(peerPorts.port(ListenerRole.PEERS));
+            return peerPorts.awaitCaller(millis, EntryRules.LISTENING_MILLIS);
         }
     }
 

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///     reserve     space for essential writes on a full disk; see [SpaceReserve]
 ///     founders    the members with which `raftd restore` or `raftd recover` created the directory; read before the first start
 ///     unfinished  the directory is being created from a backup, or replaced; see [DataDirRewrite]
+///     address     with `move` and `duplicate`: where the member runs; see [AddressFiles]
 ///     self-repair the progress of a repair; see [RepairFiles]
 ///     wal/        the segmented log, and the [Verdicts] on this data
 ///     snap/       snapshots
@@ -38,7 +39,7 @@ public final class DataDir implements AutoCloseable {
     static final String IDENTITY = "identity";
     static final String INCARNATION = "incarnation";
     private static final String EPOCH = "epoch";
-    private static final String PEERS = "peers";
+    static final String PEERS = "peers";
     private static final String EXIT = "exit";
     private static final int NOTE_BYTES_MAX = 4 << 20;
     private static final String REMOVED = "removed";
@@ -394,6 +395,7 @@ public final class DataDir implements AutoCloseable {
     ///
     /// @throws StorageException NO_SPACE, IO
     public void writeNote(String name, String text) {
+        
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         String temporary = name + SegmentFormat.TEMPORARY_SUFFIX;
         try {

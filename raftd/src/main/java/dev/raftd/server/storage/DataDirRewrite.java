@@ -27,7 +27,7 @@ public final class DataDirRewrite implements AutoCloseable {
     private static final String RESERVE = "reserve";
     /// A member's files, apart from the lock and the subdirectories.
     private static final Set<String> FILES = Set.of(DataDir.IDENTITY, "incarnation", "epoch", "peers", "exit", "incidents", "samples",
-            "leaders", "removed", RESERVE, FOUNDERS, REPORT);
+            "leaders", "removed", RESERVE, FOUNDERS, REPORT, AddressFiles.ADDRESS, AddressFiles.MOVE, AddressFiles.DUPLICATE);
     private static final List<String> DIRECTORIES = List.of(DataDir.WAL, DataDir.SNAPSHOTS);
 
     private final Disk root;

@@ -38,6 +38,10 @@ public interface Disk {
     /// Whether the file has more than one name.
     boolean hasHardLinks(String name) throws IOException;
 
+    /// A value that changes if another file takes the name of an open one; null if there is no such file.
+    @Nullable
+    Object fileKey(String name) throws IOException;
+
     /// The regular files, sorted by name.
     List<FileSize> list() throws IOException;
 

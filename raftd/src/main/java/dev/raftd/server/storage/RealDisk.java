@@ -25,6 +25,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -318,6 +319,18 @@ public final class RealDisk implements Disk {
     @Override
     public boolean hasHardLinks(String name) throws IOException {
         return (int) Files.getAttribute(path.resolve(name), "unix:nlink", LinkOption.NOFOLLOW_LINKS) > 1;
+    }
+
+    @Override
+    public @Nullable Object fileKey(String name) throws IOException {
+        try {
+            return Objects.requireNonNullElse(Files.readAttributes(path.resolve(name), BasicFileAttributes.class).fileKey(), name);
+        } catch (FileSystemException e) {
+            if (e instanceof NoSuchFileException || Files.isRegularFile(path)) {
+                return null;
+            }
+            throw translate(e);
+        }
     }
 
     @Override

@@ -450,7 +450,7 @@ public final class SnapshotStore {
     }
 
     /// A snapshot file that has no final name yet.
-    final class UnfinishedSnapshot {
+    final class UnfinishedSnapshot implements SnapshotWriter.Target {
         private final String name;
         private final DiskFile file;
         private final Pacer pacer;
@@ -469,7 +469,8 @@ public final class SnapshotStore {
         /// Writes the remaining bytes, using reserved space if necessary, because a snapshot allows old segments to be released.
         ///
         /// @return the position after them
-        long write(ByteBuffer bytes, long offset) throws IOException {
+        @Override
+        public long write(ByteBuffer bytes, long offset) throws IOException {
             stopIfCancelled();
             if (offset - syncedOffset >= pacer.stepBytes()) {
                 syncStep();
@@ -504,7 +505,13 @@ public final class SnapshotStore {
             }
         }
 
-        StorageException failed(IOException e) {
+        @Override
+        public void complete() {
+            var _ = commit(SnapshotSource.OWN);
+        }
+
+        @Override
+        public StorageException failed(IOException e) {
             close();
             return StorageException.of(e, "cannot write a snapshot to " + disk.path(name));
         }
@@ -553,7 +560,8 @@ public final class SnapshotStore {
         }
 
         /// Deletes the file unless it was committed.
-        void close() {
+        @Override
+        public void close() {
             if (done) {
                 return;
             }

@@ -4,6 +4,7 @@ import dev.raftd.raftpb.SnapshotMetadata;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 
@@ -11,7 +12,21 @@ import java.util.zip.CRC32C;
 public final class SnapshotWriter extends OutputStream {
     private static final int FULL_BYTES = SnapshotFormat.CHUNK_HEADER_BYTES + SnapshotFormat.CHUNK_BYTES;
 
-    private final SnapshotStore.UnfinishedSnapshot target;
+    /// Receives the file's bytes in order.
+    interface Target {
+        /// Returns the position after the bytes.
+        long write(ByteBuffer bytes, long offset) throws IOException;
+
+        default StorageException failed(IOException e) {
+            return StorageException.of(e, "cannot send a snapshot");
+        }
+
+        default void complete() {}
+
+        default void close() {}
+    }
+
+    private final Target target;
     private final SnapshotMetadata metadata;
     private final PositionChecksum checksum;
     private final CRC32C fileCrc = new CRC32C();
@@ -20,12 +35,28 @@ public final class SnapshotWriter extends OutputStream {
     private long offset;
     private long contentBytes;
 
-    SnapshotWriter(SnapshotStore.UnfinishedSnapshot target, long clusterId, SnapshotMetadata metadata) throws IOException {
+    SnapshotWriter(Target target, long clusterId, SnapshotMetadata metadata) throws IOException {
         this.target = target;
         this.metadata = metadata;
         this.checksum = new PositionChecksum(clusterId);
         put(SnapshotFormat.header(clusterId, metadata));
         chunk.position(SnapshotFormat.CHUNK_HEADER_BYTES);
+    }
+
+    /// Writes a snapshot to a blocking channel instead of a file.
+    public static SnapshotWriter to(WritableByteChannel out, long clusterId, SnapshotMetadata metadata) throws IOException {
+        return new SnapshotWriter((bytes, offset) -> {
+            long end = offset + bytes.remaining();
+            while (bytes.hasRemaining()) {
+                out.write(bytes);
+            }
+            return end;
+        }, clusterId, metadata);
+    }
+
+    /// The size of the file after [#commit].
+    public long sizeBytes() {
+        return offset;
     }
 
     private void put(ByteBuffer bytes) throws IOException {
@@ -83,7 +114,7 @@ public final class SnapshotWriter extends OutputStream {
         } catch (IOException e) {
             throw target.failed(e);
         }
-        target.commit(SnapshotFormat.SnapshotSource.OWN);
+        target.complete();
     }
 
     @Override

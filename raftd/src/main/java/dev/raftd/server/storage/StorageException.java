@@ -16,6 +16,8 @@ public final class StorageException extends RuntimeException {
         OTHER_MEMBER,
         /// The data directory belongs to another cluster.
         OTHER_CLUSTER,
+        /// The data directory is a copy of a member that runs elsewhere.
+        DUPLICATE_MEMBER,
         /// The data was written by a newer version of raftd.
         NEWER_FORMAT,
         /// The data directory does not exist.

@@ -15,6 +15,7 @@ final class ActiveStreams {
         private final Handshake handshake;
         private final Runnable close;
         private volatile boolean superseded;
+        private volatile boolean hasEnded;
 
         private PeerStream(Handshake handshake, Runnable close) {
             this.handshake = handshake;
@@ -28,6 +29,10 @@ final class ActiveStreams {
         /// Whether a newer connection replaced this one, or the peer is no longer a member. If so, any further data is ignored.
         boolean isSuperseded() {
             return superseded;
+        }
+
+        void ended() {
+            hasEnded = true;
         }
 
         private void supersede() {
@@ -70,6 +75,11 @@ final class ActiveStreams {
         return h.incarnation().startCount() == sender.startCount
                 ? h.sequence() > sender.sequence
                 : h.incarnation().startCount() > sender.startCount;
+    }
+
+    synchronized boolean isOpen(long peer) {
+        Sender sender = senders.get(peer);
+        return sender != null && sender.newest != null && !sender.newest.hasEnded;
     }
 
     /// Closes the connections of peers that are not members any more.

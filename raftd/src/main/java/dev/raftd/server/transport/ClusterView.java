@@ -1,6 +1,7 @@
 package dev.raftd.server.transport;
 
 import dev.raftd.api.MembersResponse;
+import dev.raftd.server.incarnation.OwnAddress;
 import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairRequest;
@@ -36,6 +37,19 @@ public interface ClusterView {
 
     /// Another member knows a later state of this member's data directory, so this member must stop. May be called repeatedly.
     void dataRolledBack(long reportedBy);
+
+    /// Another member has found that a second process runs as this member, and was there first. May block.
+    default void duplicated(long reportedBy) {}
+
+    /// A second process of a member was refused. Must not block.
+    default void duplicateSeen(long member, String detail) {}
+
+    /// A sender claims to know this member with another data directory. Must not block.
+    default void knownWithOtherDirectory(long sender) {}
+
+    default OwnAddress address() {
+        return new OwnAddress(null, null);
+    }
 
     /// Reports the last committed entry that a member has acknowledged, or 0 if this member does not lead. Must not block.
     default void acknowledgedIndex(long member, LongConsumer reply) {

@@ -5,6 +5,7 @@ import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.net.ListenerTls;
+import dev.raftd.server.replica.AddressKeeper;
 import dev.raftd.server.replica.Transport;
 import dev.raftd.server.transport.PeerServer.LocalReplica;
 import dev.raftd.server.transport.PeerServer.PeerServerContext;
@@ -33,6 +34,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
     private final KnownPeers knownPeers;
     private final PeerMetrics metrics;
     private final PeerServer server;
+    private final SenderAddresses addresses;
     private final ActiveStreams streams = new ActiveStreams();
     private final ActiveStreams snapshotStreams = new ActiveStreams();
     private final PartialSnapshots partials = new PartialSnapshots();
@@ -57,11 +59,12 @@ public final class HttpTransport implements Transport, AutoCloseable {
         metrics = new PeerMetrics(registry);
         directory = new PeerDirectory(config.id(), view::isRemoved);
         peers = directory.peers();
+        addresses = new SenderAddresses(config, dialer, directory, this::updateLinks);
         server = new PeerServer(
                 new PeerServerContext(config, () -> peers, new LocalReplica(receiver, snapshots, view), metrics,
                         new PeerStreams(streams, snapshotStreams, partials),
                         new SenderChecks(knownPeers, notices, this::accepted, this::heard, peer -> links.get(peer),
-                                new UnknownPeerLookup(config, dialer, this::addGuest), this::addGuest)));
+                                new UnknownPeerLookup(config, dialer, this::addGuest), this::addGuest, addresses)));
     }
 
     /// Listens for peers on an address; see [SecurablePort#bind]. Messages can be sent before that.
@@ -134,7 +137,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
 
     private Handshake handshake(long peer) {
         return new Handshake(Handshake.VERSION, config.clusterId(), config.id(), peer, knownPeers.self(), handshakes.incrementAndGet(),
-                knownPeers.of(peer), receiver.supportedLevel(), peers.ownUrl());
+                knownPeers.of(peer), receiver.supportedLevel(), view.address().announced(peers.ownUrl()));
     }
 
     @Override
@@ -189,6 +192,10 @@ public final class HttpTransport implements Transport, AutoCloseable {
             link.heard(nowNanos);
             notices.heard(peer, nowNanos);
         }
+    }
+
+    public AddressKeeper.Network addresses() {
+        return addresses;
     }
 
     /// The URLs of the other members.

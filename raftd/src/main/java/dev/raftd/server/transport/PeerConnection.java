@@ -11,6 +11,7 @@ import dev.raftd.raftpb.CodecException;
 import dev.raftd.raftpb.Message;
 import dev.raftd.server.incarnation.KnownPeers.HandshakeVerdict;
 import dev.raftd.server.incarnation.KnownPeers;
+import dev.raftd.server.incarnation.SenderRules;
 import dev.raftd.server.net.BrowserCheck;
 import dev.raftd.server.net.TlsHandshake;
 import dev.raftd.server.repair.MemberSite;
@@ -46,6 +47,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.NetUtil;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -53,7 +55,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,6 +130,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             snapshot.abort();
         }
         if (carriesMessages && stream != null && !stream.isSuperseded()) {
+            stream.ended();
             server.member().receiver().streamEnded(stream.peer());
         }
         cancelEchoTimeout();
@@ -215,8 +220,12 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         String requested = BrowserCheck.host(request.headers().get(HttpHeaderNames.HOST, ""));
         return requested != null && BrowserCheck.isKnownHost(requested, ctx.channel().localAddress(),
                 host -> NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)
-                        || host.equalsIgnoreCase(server.config().listenHost()) || server.peers().get().urls().values().stream()
+                        || host.equalsIgnoreCase(server.config().listenHost()) || Stream.concat(Stream.of(announcedUrl()), server.peers().get().urls().values().stream())
                                 .map(PeerUrl::parse).anyMatch(url -> url != null && url.host().equals(host)));
+    }
+
+    private String announcedUrl() {
+        return server.member().view().address().announced(server.peers().get().ownUrl());
     }
 
     /// Stores what a member reports about its process. Any client can send this request, so the report alone never starts an election.
@@ -228,11 +237,20 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
                     notice == null ? "the notice headers are missing or invalid" : "the notice is not from a member");
             return;
         }
-        server.senders().notices().received(from, notice);
+        if (notice.code().equals(PeerRejection.DUPLICATE_MEMBER.code())) {
+            // the member itself has not exited
+            server.member().view().duplicateSeen(from, "on " + hostOf(ctx) + ", " + notice.message().replaceFirst("(?s); .*", ""));
+        } else {
+            server.senders().notices().received(from, notice);
         if (notice.status() != null) {
             server.member().receiver().exitAnnounced(from);
         }
+        }
         respond(ctx, HttpResponseStatus.OK, "application/json", Unpooled.EMPTY_BUFFER);
+    }
+
+    private static String hostOf(ChannelHandlerContext ctx) {
+        return ctx.channel().remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : "this machine";
     }
 
     private void echoRequest(ChannelHandlerContext ctx, HttpRequest request) {
@@ -283,6 +301,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
                             + " is missing");
             return;
         }
+        noteOwnPlace(h, request.headers().get(HttpHeaderNames.HOST, ""));
         HandshakeRefusal refusal = h.refusal(server.config(), server.peers().get(), server.member().view(), server.senders().known());
         if (refusal != null && refusal.code() == PeerRejection.UNKNOWN_MEMBER) {
             server.senders().lookup().unknown(h.from(), server.peers().get().configured());
@@ -292,8 +311,41 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         } else if (offset.name().sizeBytes() > server.config().limits().snapshots().bytesMax()) {
             refuse(ctx, PeerRejection.TOO_LARGE, "a snapshot of " + offset.name().sizeBytes() + " bytes exceeds the limit");
         } else {
-            checkIncarnation(ctx, h, verdict -> answerHandshake(ctx, h, verdict, activeStreams, offset));
+            checkAddress(ctx, h, () -> checkIncarnation(ctx, h, verdict -> answerHandshake(ctx, h, verdict, activeStreams, offset)));
         }
+    }
+
+    /// A handshake also shows at which URL, and with which directory, the sender knows this member.
+    private void noteOwnPlace(Handshake h, String host) {
+        if (!h.clusterId().equals(server.config().clusterId()) || h.to() != server.config().id()) {
+            return;
+        }
+        Predicate<String> isDialed = url -> PeerUrl.parse(url) instanceof PeerUrl parsed && parsed.authority().equals(host);
+        String storedUrl = server.peers().get().ownUrl();
+        if (isDialed.test(storedUrl) && !isDialed.test(announcedUrl())) {
+            server.member().view().address().reachedAt(storedUrl);
+        }
+        if (server.senders().known().check(h.from(), h.history(), h.known()) == HandshakeVerdict.OWN_DATA_MISSING) {
+            server.member().view().knownWithOtherDirectory(h.from());
+        }
+    }
+
+    /// Keeps a second process of a member from being stored as its successor.
+    private void checkAddress(ChannelHandlerContext ctx, Handshake h, Runnable next) {
+        KnownPeers known = server.senders().known();
+        SenderRules rules = server.senders().addresses().rulesFor(h, known.of(h.from()), server.streams().messages().isOpen(h.from()));
+        if (rules == null || known.check(h.from(), h.history(), h.known()) != HandshakeVerdict.ACCEPTED) {
+            next.run();
+            return;
+        }
+        String member = MemberIds.member(h.from());
+        runBlocking(ctx, () -> server.senders().addresses().admit(rules), verdict -> {
+            switch (verdict) {
+                case AT_STORED_URL, AT_ANNOUNCED_URL -> next.run();
+                case UNDECIDED -> refuse(ctx, PeerRejection.UNAVAILABLE, "another process may still be " + member + " at " + rules.urls().current());
+                case DUPLICATE -> refuse(ctx, PeerRejection.DUPLICATE_MEMBER, "another process is " + member + " at " + rules.urls().current());
+            }
+        }, _ -> {});
     }
 
     /// Stores the sender's new incarnation before accepting any data from it.
@@ -516,6 +568,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         }
         FullHttpResponse response = response(HttpResponseStatus.OK, "application/json", json(MEMBERS, members));
         response.headers().set(PeerPaths.MEMBER, Long.toUnsignedString(server.config().id()));
+        response.headers().set(OccupantProbe.HEADER, OccupantProbe.header(server.senders().known().self().current().startId(),
+                server.member().view().address().standing(server.peers().get().ownUrl())));
         respond(ctx, response);
     }
 

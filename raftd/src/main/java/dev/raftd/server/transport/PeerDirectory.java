@@ -1,36 +1,45 @@
 package dev.raftd.server.transport;
 
+import dev.raftd.api.StatusResponse.Urls;
+import dev.raftd.server.incarnation.SenderRules;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// The peers with which a member exchanges messages: the members of its configuration, and guests. Not thread-safe.
 ///
 /// A guest is a sender that the configuration lacks. A member that has missed a change does not know the new members, but one of them may
 /// lead, or need its vote. The URLs of guests are kept in memory only, until the log adds or removes them.
-final class PeerDirectory {
+///
+/// A detour is the URL at which a member was found although the configuration has another one. It is kept in memory only, too.
+public final class PeerDirectory {
     /// As many as a cluster can have members. The guest that has not connected for the longest time makes room.
     static final int GUESTS_MAX = 64;
 
     private final long self;
     private final LongPredicate isRemoved;
     private final SequencedMap<Long, String> guests = new LinkedHashMap<>();
+    private final SortedMap<Long, String> detours = new TreeMap<>();
     private Map<Long, String> configured = Map.of();
 
-    PeerDirectory(long self, LongPredicate isRemoved) {
+    public PeerDirectory(long self, LongPredicate isRemoved) {
         this.self = self;
         this.isRemoved = isRemoved;
     }
 
-    void configure(Map<Long, String> urls) {
+    public void configure(Map<Long, String> urls) {
         configured = Map.copyOf(urls);
+        detours.entrySet().removeIf(detour -> isNeedless(detour.getKey(), detour.getValue()));
         guests.keySet().removeIf(id -> configured.containsKey(id) || isRemoved.test(id));
     }
 
     /// Returns whether the peers have changed. A sender never changes the URL of a member.
-    boolean addGuest(long id, String url) {
+    public boolean addGuest(long id, String url) {
         if (configured.containsKey(id) || isRemoved.test(id) || PeerUrl.parse(url) == null) {
             return false;
         }
@@ -41,9 +50,34 @@ final class PeerDirectory {
         return isNew;
     }
 
+    /// Sets where a member is answered, and returns whether that has changed.
+    public boolean answerAt(long id, String url) {
+        return isNeedless(id, url) ? detours.remove(id) != null : !url.equals(detours.put(id, url));
+    }
+
+    private boolean isNeedless(long id, String url) {
+        return configured.getOrDefault(id, url).equals(url);
+    }
+
+    public Map<Long, String> detours() {
+        return new TreeMap<>(detours);
+    }
+
+    /// Where a peer is answered; empty if it is unknown.
+    public String urlOf(long id) {
+        return detours.getOrDefault(id, configured.getOrDefault(id, guests.getOrDefault(id, "")));
+    }
+
+    /// The URLs of a sender; null unless the configuration lists it.
+    public SenderRules.@Nullable Urls urlsOf(long id, String announced) {
+        String stored = configured.get(id);
+        return stored == null ? null : new SenderRules.Urls(stored, urlOf(id), announced);
+    }
+
     PeerUrls peers() {
         Map<Long, String> all = new HashMap<>(guests);
         all.putAll(configured);
-        return new PeerUrls(self, all, guests.keySet());
+        all.putAll(detours);
+        return new PeerUrls(self, all, guests.keySet(), detours.keySet());
     }
 }

@@ -31,6 +31,9 @@ final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
     private static final String CONNECTING = "connecting";
     private static final String SILENT = "silent";
+    private static final String REFUSED = "connection_refused";
+    /// A member that starts empty at a closed port listens only briefly for its former cluster, before it founds a new one.
+    private static final long REFUSED_PAUSE_MILLIS_MAX = 100;
     /// The period over which broken connections are counted.
     private static final int BREAKS_WINDOW_SECONDS = 60;
     /// Several heartbeat intervals, with the default options.
@@ -216,7 +219,7 @@ final class PeerLink {
                 }
                 context.metrics().droppedOut(context.peer(), queue.refuse());
                 report(reason.detail);
-                pause(pauseMillis.next());
+                pause(Math.min(pauseMillis.next(), reason.cause.equals(REFUSED) ? REFUSED_PAUSE_MILLIS_MAX : Long.MAX_VALUE));
                 if (wasConnected) {
                     pauseMillis.reset();
                 }
@@ -296,7 +299,7 @@ final class PeerLink {
     private static String cause(IOException e) {
         return switch (e) {
             case HandshakeException tls -> tls.code();
-            case ConnectException refused -> "connection_refused";
+            case ConnectException refused -> REFUSED;
             case UnknownHostException unknown -> "unknown_host";
             case StreamWriter.SilentPeerException silent -> SILENT;
             case InterruptedIOException timeout -> "no_answer";

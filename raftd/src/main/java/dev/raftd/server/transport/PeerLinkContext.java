@@ -53,6 +53,8 @@ record PeerLinkContext(long peer, PeerUrl url, PeerDialer dialer, TransportLimit
             view.dataMissing(peer);
         } else if (PeerRejection.DATA_ROLLED_BACK.code().equals(cause)) {
             view.dataRolledBack(peer);
+        } else if (PeerRejection.DUPLICATE_MEMBER.code().equals(cause)) {
+            view.duplicated(peer);
         }
     }
 

@@ -29,6 +29,8 @@ enum PeerRejection {
     DATA_ROLLED_BACK(409, "do not restore data directories from a copy; replace this member: raftctl members replace"),
     /// The sender remembers a different data directory for this member, or a newer state of it.
     RECEIVER_LOST_DATA(409, "replace the member that rejected this request, because it lost data"),
+    /// Another process still runs as the sender's member.
+    DUPLICATE_MEMBER(409, "stop this process, which runs on a copy of a member's data directory"),
     /// The handshake is not newer than the last one.
     REPLAYED(409, "reconnect"),
     /// The offset differs from the number of bytes already received.

@@ -48,7 +48,7 @@ final class PeerServer {
     /// @param lookup   looks up unknown senders that do not tell their URL
     /// @param guests   receives the id and the URL of each accepted sender
     record SenderChecks(KnownPeers known, PeerNotices notices, LongConsumer accepted, LongConsumer heard,
-            LongFunction<@Nullable PeerLink> links, UnknownPeerLookup lookup, BiConsumer<Long, String> guests) {}
+            LongFunction<@Nullable PeerLink> links, UnknownPeerLookup lookup, BiConsumer<Long, String> guests, SenderAddresses addresses) {}
 
     /// The reason for refusing clear text at an address that needs TLS.
     static final String NEEDS_TLS = "needs_tls";

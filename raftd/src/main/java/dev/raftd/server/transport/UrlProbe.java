@@ -79,7 +79,7 @@ public final class UrlProbe implements PeerProbe {
     }
 
     /// Returns 0 if the text is not an id.
-    private static long id(String text) {
+    static long id(String text) {
         try {
             return Long.parseUnsignedLong(text);
         } catch (NumberFormatException e) {

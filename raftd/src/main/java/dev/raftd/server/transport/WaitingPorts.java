@@ -22,7 +22,9 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The ports of a member that waits to found, join or repair. They report its state to other starting members, answer `/livez`, and
@@ -37,7 +39,8 @@ public final class WaitingPorts implements AutoCloseable {
     private volatile Problem problem;
     private volatile @Nullable RecoveryAdvice advice;
     private volatile long streamNanos = System.nanoTime();
-    private volatile boolean hasSeenStream;
+    private volatile boolean hasSeenConnection;
+    private final CompletableFuture<CallingMember> caller = new CompletableFuture<>();
 
     public WaitingPorts(PeerState state, Problem problem) {
         this.state = state;
@@ -58,13 +61,22 @@ public final class WaitingPorts implements AutoCloseable {
 
     /// Whether a running member has ever tried to send messages to this one.
     public boolean hasSeenStream() {
-        return hasSeenStream;
+        return caller.isDone();
+    }
+
+    /// Waits for the first such member; null if none calls in time.
+    ///
+    /// @param patientMillis applies instead once a connection has arrived, whose TLS handshake may take long
+    public @Nullable CallingMember awaitCaller(long millis, long patientMillis) {
+        CallingMember early = caller.copy().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS).join();
+        return hasSeenConnection ? caller.copy().completeOnTimeout(null, patientMillis - millis, TimeUnit.MILLISECONDS).join() : early;
     }
 
     public SecurablePort port(ListenerRole role) {
         return (host, port, tls) -> {
             ListenerTls http1 = tls == null ? null : tls.withoutHttp2();
-            int bound = listeners.bind(host, port, listeners.secured(http1, channel -> serve(channel, role)));
+            Consumer<Channel> secured = listeners.secured(http1, channel -> serve(channel, role));
+            int bound = listeners.bind(host, port, secured.andThen(_ -> hasSeenConnection = true));
             listeners.accept();
             return bound;
         };
@@ -112,9 +124,10 @@ public final class WaitingPorts implements AutoCloseable {
         if (RepairClient.memberOf(request.uri()) != 0 && !BrowserCheck.isFromBrowser(request.headers())) {
             return response(200, "application/json", RepairClient.json(state));
         }
-        if (request.uri().equals(PeerPaths.STREAM) && Handshake.of(request.headers()) != null) {
+        if (request.uri().equals(PeerPaths.STREAM) && Handshake.of(request.headers()) instanceof Handshake h) {
             streamNanos = System.nanoTime();
-            hasSeenStream = true;
+            PeerUrl url = PeerUrl.parse(h.url());
+            caller.complete(new CallingMember(h.clusterId(), h.from(), url == null ? "" : url.toString(), h.to(), h.known() != null));
         }
         FullHttpResponse response = response(PeerRejection.UNAVAILABLE.status(), Problem.MEDIA_TYPE,
                 RepairClient.json(PeerRejection.UNAVAILABLE.problem("this member waits to found, join or repair")));

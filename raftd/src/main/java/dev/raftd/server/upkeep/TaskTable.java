@@ -23,6 +23,8 @@ import dev.raftd.server.process.HeapWarning;
 import dev.raftd.server.process.LostDataException;
 import dev.raftd.server.process.ServiceManager;
 import dev.raftd.server.process.StateDiffersException;
+import dev.raftd.server.replica.AddressKeeper;
+import dev.raftd.server.replica.DirectoryWatch;
 import dev.raftd.server.replica.FatalHandler;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.settings.Address;
@@ -64,7 +66,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
     private static final String SAVING = "saving the history";
 
     public record Subjects(Replica replica, Gate gate, EtcdServices etcd, CopyDriver copy, @Nullable Archiver archiver,
-            HistoryFiles history) {}
+            HistoryFiles history, DirectoryWatch directory, AddressKeeper addresses) {}
 
     public record Ports(ClientServer clients, HttpTransport peers, MemberTls tls, PeerDialer dialer) {}
 
@@ -87,6 +89,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
                 Task.of("the check of the peer port", TIMER, SECOND, SECOND, this::checkPeerPort),
                 Task.of("keeping the verdict on the store", CHECKS, SECOND, SECOND, member.replica::keepVerdict),
                 Task.of("the check of the store's size", CHECKS, 0, SECOND, space),
+                member.directory.task(acknowledgedIndex != null),
                 Task.of(SAVING, "history", NEVER, NEVER, member.history::saveDue),
                 Task.of("the incident check", CHECKS, SECOND, SECOND, this::recordIncidents)));
         long hashMillis = config.timing().hashCheck().toMillis();
@@ -113,7 +116,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
     public void startServing() {
         long startNanos = System.nanoTime();
         tasks.start(List.of(Task.of("the report to systemd", TIMER, 0, SECOND, () -> ServiceManager.status(status())),
-                new Task("the readiness check", TIMER, 0, () -> reportReady(startNanos))));
+                member.addresses.task(), new Task("the readiness check", TIMER, 0, () -> reportReady(startNanos))));
     }
 
     /// Archives the last entries, if the target accepts them in time. Call it while the member still leads.

@@ -38,8 +38,12 @@ final class ListRulesTest {
 
     @Test
     void aFounderThatTheDiagnosisReportsMayRun() {
-        assertThat(rules(Map.of("a", cluster(8, "a*", "c"), "c", cluster(8, "a*", "c"))).objectionToFounding("b")).isNull();
-        assertThat(rules(Map.of("a", cluster(8, "a*", "b", "x"))).objectionToFounding("b")).isNull();
+        MembersResponse expects = cluster(8, "a*", "b", "c");
+        assertThat(rules(Map.of("a", expects, "c", expects)).objectionToFounding("b")).isNull();
+        assertThat(rules(Map.of("a", expects)).objectionToFounding("b")).as("with c, it would have a quorum").isNotNull();
+        for (MembersResponse other : List.of(cluster(8, "a*", "c"), cluster(8, "a*", "b?", "c"))) {
+            assertThat(rules(Map.of("a", other, "c", other)).objectionToFounding("b")).isNotNull();
+        }
     }
 
     @Test

@@ -10,7 +10,7 @@ const REFRESH_MILLIS = 2000;
 const SIGNS = {good: '✓', warning: '!', bad: '✕', unknown: '?'};
 /** Causes with which the cluster accepts no writes or a copy has stopped, although all members may answer. */
 const OUTAGES = new Set(['store_full', 'disk_full', 'quorum_lost', 'majority_lost', 'partition', 'state_differs', 'lost_data', 'copy_stopped',
-    'source_fenced']);
+    'source_fenced', 'directory_lost']);
 
 export class Health {
     #login;

@@ -1,0 +1,59 @@
+package dev.raftd.why;
+
+import dev.raftd.MemberIds;
+import dev.raftd.api.Alarm;
+import dev.raftd.api.ErrorCode;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The alarms of a member whose address or directory is not the one that it had. Members, `raftctl why` and `raftd recover inspect` take
+/// their advice from here.
+public final class PlaceAlarms {
+    private static final String CONFIRM = "if the move is intended, run on its machine: ";
+    private static final String PEER_URLS = " --peer-urls ";
+    private static final Pattern MOVED = Pattern.compile(".* has moved: its peer URL (.+) differs from the stored one, .+");
+
+    private PlaceAlarms() {}
+
+    public static Alarm moved(long member, String storedUrl, String actualUrl, String dataDir) {
+        return new Alarm(CauseCode.MEMBER_MOVED.toString(),
+                MemberIds.member(member) + " has moved: its peer URL " + actualUrl + " differs from the stored one, " + storedUrl,
+                "restart it at the stored URL or, " + CONFIRM + "raftd recover move " + quoted(dataDir));
+    }
+
+    /// The lines for a shell that confirm the moves in these alarms. Each command lists all new URLs, because the settings may not.
+    public static List<String> moveScript(List<Alarm> moves) {
+        String urls = moves.stream().map(PlaceAlarms::actualUrl).collect(Collectors.joining(","));
+        return moves.stream().flatMap(move -> Stream.of("# On the machine of " + actualUrl(move) + ", as the user that runs the member:",
+                move.next().replaceFirst(".*?" + CONFIRM, "") + PEER_URLS + quoted(urls))).toList();
+    }
+
+    private static String actualUrl(Alarm move) {
+        return MOVED.matcher(move.detail()).replaceFirst("$1");
+    }
+
+    public static Alarm duplicate(long member, String detail) {
+        return new Alarm(CauseCode.DUPLICATE_MEMBER.toString(),
+                "a second process with the id of " + MemberIds.member(member) + " was refused: " + detail, CauseCode.DUPLICATE_MEMBER.next());
+    }
+
+    public static Alarm directoryLost(long member, String loss, String clientUrl) {
+        return new Alarm(CauseCode.DIRECTORY_LOST.toString(),
+                MemberIds.member(member) + " has lost its data directory, and refuses writes: " + loss,
+                "do not stop it before you have saved its store: raftctl snapshot save rescue.snap -e " + quoted(clientUrl)
+                        + " ; then see 'raftctl why --explain directory_lost'");
+    }
+
+    public static Alarm foundedTwice(long member, long witness, String dataDir) {
+        return new Alarm(ErrorCode.STATE_DIFFERS.toString(),
+                MemberIds.member(member) + " has founded a second cluster: " + MemberIds.member(witness) + " knows it with another directory",
+                "stop it, and start it with its original directory; if that is lost, run 'raftctl members replace' against the other members, "
+                        + "and before it joins them: raftd recover set-aside " + quoted(dataDir));
+    }
+
+    static String quoted(String word) {
+        return word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+}

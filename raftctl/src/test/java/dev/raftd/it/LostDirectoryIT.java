@@ -1,0 +1,64 @@
+package dev.raftd.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.api.Paths;
+import dev.raftd.server.process.ExitStatus;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The data directory of a running member disappears.
+@Tag("full")
+@Tag("gate")
+@Timeout(600)
+final class LostDirectoryIT {
+    private final List<String> urls = Machines.urls(3);
+    @AutoClose
+    private final Machines machines;
+
+    LostDirectoryIT(@TempDir Path dir) {
+        machines = new Machines(dir);
+    }
+
+    @Test
+    void aSingleMemberRefusesWritesAndServesTheSnapshotThatRescuesIt() throws Exception {
+        List<String> alone = urls.subList(0, 1);
+        Member member = machines.found(alone).getFirst();
+        // such a value is in the log's files only
+        String large = "v".repeat(600_000);
+        assertThat(member.put("large", large, "large").statusCode()).isEqualTo(200);
+        machines.shell("mv 'data 1' gone; rm -r gone; mkdir 'data 1'");
+
+        String why = machines.awaitWhy(List.of(member), "cause     directory_lost");
+        assertThat(member.put("late", "x", "late").body()).contains("directory_lost");
+        assertThat(List.of(member.get("/health"), member.get("/readyz"), member.get("/livez"))).extracting(HttpResponse::statusCode)
+                .containsExactly(503, 503, 200);
+        machines.follow(why, "raftctl snapshot save");
+        assertThat(member.stop()).isZero();
+        assertThat(machines.data(1)).isEmptyDirectory();
+
+        machines.shell("raftd restore rescue.snap --data-dir 'data 1' --name m1 --initial-cluster m1=" + alone.getFirst());
+        Member restored = machines.start(1, alone);
+        machines.awaitKey(restored, "kept");
+        assertThat(restored.get(Paths.KV + "/large").body()).contains(large);
+    }
+
+    @Test
+    void aLeaderHandsOverAndRepairsItself() throws Exception {
+        List<Member> members = machines.found(urls, "--self-repair");
+        Member leader = members.getFirst();
+        machines.shell("raftctl transfer " + leader.status().self().id() + " -e " + leader.clientUrl + "; rm 'data 1'/wal/*.wal");
+        machines.await("another leader", () -> members.get(1).status().raft().role().equals("StateLeader")
+                || members.get(2).status().raft().role().equals("StateLeader"));
+        machines.write(members.get(1), "later");
+        assertThat(leader.awaitExit()).isEqualTo(ExitStatus.NEEDS_REPAIR);
+        assertThat(leader.output()).contains("alarm directory_lost");
+        machines.awaitKey(machines.start(1, urls, "--self-repair"), "later");
+    }
+}

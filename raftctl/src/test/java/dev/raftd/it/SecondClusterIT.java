@@ -1,0 +1,90 @@
+package dev.raftd.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.api.Paths;
+import dev.raftd.server.process.ExitStatus;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// An empty member starts with the options of a founder, although it belongs to a cluster.
+@Tag("full")
+@Tag("gate")
+@Timeout(600)
+final class SecondClusterIT {
+    private final List<String> urls = Machines.urls(3);
+    @AutoClose
+    private final Machines machines;
+
+    SecondClusterIT(@TempDir Path dir) {
+        machines = new Machines(dir);
+    }
+
+    private void add(Member first, int number) throws Exception {
+        machines.shell("raftctl members add " + number + "=" + urls.get(number - 1) + " -e " + first.clientUrl);
+    }
+
+    @Test
+    void anAddedMemberWithTheStateNewIsToldToJoin() throws Exception {
+        Member first = machines.found(urls.subList(0, 1)).getFirst();
+        List<String> both = urls.subList(0, 2);
+        add(first, 2);
+        Member refused = machines.start(2, both);
+        assertThat(refused.awaitExit()).isEqualTo(ExitStatus.UNAVAILABLE);
+        assertThat(refused.output()).contains("has added this member", "--initial-cluster-state existing");
+        assertThat(machines.data(2)).doesNotExist();
+
+        // nobody can tell it that while the cluster is down
+        first.stop();
+        Member founder = machines.start(2, both);
+        founder.awaitStartOrExit();
+        first.start();
+        machines.awaitWhy(List.of(first), "raftd recover set-aside");
+        founder.stop();
+        Member corrected = machines.start(2, both, "--initial-cluster-state=existing");
+        assertThat(corrected.awaitExit()).isEqualTo(ExitStatus.OTHER_IDENTITY);
+        machines.follow(corrected.output(), "raftd recover set-aside");
+        corrected.start();
+        machines.awaitKey(corrected, "kept");
+    }
+
+    @Test
+    void theFirstMemberOfAGrownClusterDoesNotFoundItAgain() throws Exception {
+        Member first = machines.found(urls.subList(0, 1)).getFirst();
+        add(first, 2);
+        Member second = machines.start(2, urls.subList(0, 2), "--initial-cluster-state=existing");
+        machines.awaitKey(second, "kept");
+        first.kill();
+        machines.shell("rm -r 'data 1'");
+        first.start();
+        assertThat(first.awaitExit()).isEqualTo(ExitStatus.OTHER_IDENTITY);
+        assertThat(first.output()).contains("data_missing", "does not found a second cluster");
+
+        // nobody can tell it that while the others are down
+        second.stop();
+        first.start();
+        first.awaitStartOrExit();
+        second.start();
+        machines.awaitWhy(List.of(first), "raftd recover set-aside");
+        assertThat(first.get(Paths.KV + "/kept").body()).contains("state_differs");
+        assertThat(first.get("/health").statusCode()).isEqualTo(503);
+    }
+
+    @Test
+    void aCopyIsNotImportedAgainAfterItsSwitch() throws Exception {
+        Member source = machines.found(urls.subList(0, 1)).getFirst();
+        Member copy = machines.start(1, machines.data(2), urls.subList(1, 2), "--follow=" + source.clientUrl);
+        machines.awaitKey(copy, "kept");
+        machines.shell("raftctl follow switch --yes -e " + copy.clientUrl);
+        copy.kill();
+        machines.shell("rm -r 'data 2'");
+        copy.start();
+        assertThat(copy.awaitExit()).isEqualTo(ExitStatus.UNAVAILABLE);
+        assertThat(copy.output()).contains("source_fenced");
+    }
+}

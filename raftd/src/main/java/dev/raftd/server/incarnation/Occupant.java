@@ -1,0 +1,31 @@
+package dev.raftd.server.incarnation;
+
+/// Who answers at a peer URL.
+///
+/// @param startId that of its [Incarnation]; 0 if its release does not tell
+public record Occupant(Presence presence, String clusterId, long id, long startId, Standing standing) {
+    public enum Presence {
+        MEMBER,
+        /// The port is closed, or belongs to another program.
+        NO_MEMBER,
+        /// The connection was accepted, but not answered.
+        HANGS, UNREACHABLE
+    }
+
+    /// How a member's own address relates to the peer URL in its store.
+    public enum Standing {
+        AT_STORED_URL,
+        /// Its settings give another URL, and it has not yet ruled out a proxy or an outdated copy.
+        UNCHECKED, MOVED,
+        /// An operator has confirmed the move, so the leader stores the new URL.
+        CONFIRMED
+    }
+
+    public static Occupant none(Presence presence) {
+        return new Occupant(presence, "", 0, 0, Standing.UNCHECKED);
+    }
+
+    public boolean is(String cluster, long member) {
+        return presence == Presence.MEMBER && clusterId.equals(cluster) && id == member;
+    }
+}

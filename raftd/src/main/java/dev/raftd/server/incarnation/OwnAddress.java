@@ -1,0 +1,51 @@
+package dev.raftd.server.incarnation;
+
+import dev.raftd.server.incarnation.Occupant.Standing;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The peer URL that a member announces: the stored one, unless its settings show that it has moved. Thread-safe.
+public final class OwnAddress {
+    private final @Nullable String givenUrl;
+    private final @Nullable String listenUrl;
+    private volatile String workingUrl = "";
+    private volatile boolean trustsListener;
+    private volatile Standing away = Standing.UNCHECKED;
+
+    /// @param givenUrl  the member's peer URL according to its settings; null if they do not tell
+    /// @param listenUrl null if it listens on all addresses, or on any port
+    public OwnAddress(@Nullable String givenUrl, @Nullable String listenUrl) {
+        this.givenUrl = givenUrl;
+        this.listenUrl = listenUrl;
+    }
+
+    /// @param storedUrl empty while the member does not know it
+    public String announced(String storedUrl) {
+        if (storedUrl.isEmpty() || listensOn(storedUrl) || storedUrl.equals(workingUrl)) {
+            return storedUrl;
+        }
+        return Objects.requireNonNullElse(givenUrl == null || trustsListener ? listenUrl : givenUrl, storedUrl);
+    }
+
+    public Standing standing(String storedUrl) {
+        return announced(storedUrl).equals(storedUrl) ? Standing.AT_STORED_URL : away;
+    }
+
+    public boolean listensOn(String url) {
+        return url.equals(listenUrl);
+    }
+
+    /// A connection to this stored URL has arrived here, so it is another name for this member, or that of a proxy.
+    public void reachedAt(String storedUrl) {
+        workingUrl = storedUrl;
+    }
+
+    /// The member's entry in its list is outdated, and only its listener has the new address.
+    public void trustListener() {
+        trustsListener = true;
+    }
+
+    public void checked(boolean isConfirmed) {
+        away = isConfirmed ? Standing.CONFIRMED : Standing.MOVED;
+    }
+}

@@ -1,0 +1,236 @@
+package dev.raftd.server.replica;
+
+import dev.raftd.MemberIds;
+import dev.raftd.api.Alarm;
+import dev.raftd.lab.Lab.LabEvent.Note;
+import dev.raftd.raft.Storage;
+import dev.raftd.server.incarnation.Occupant.Standing;
+import dev.raftd.server.incarnation.Occupant;
+import dev.raftd.server.incarnation.OwnAddress;
+import dev.raftd.server.incarnation.SenderRules;
+import dev.raftd.server.inspect.Alarms;
+import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.membership.MemberChange;
+import dev.raftd.server.storage.AddressFiles;
+import dev.raftd.server.storage.StorageException;
+import dev.raftd.server.task.Task;
+import dev.raftd.why.CauseCode;
+import dev.raftd.why.PlaceAlarms;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds out that this member has moved, and completes a move that an operator has confirmed.
+///
+///     the settings differ from the store ── the stored URL leads here ──> nothing to do
+///        └── moved: an alarm; peers answer at the new URL ── confirmed: looks for the others ──> the leader stores the URL
+///
+/// Members never look for each other without that confirmation, because copies of all machines would become a second cluster with the
+/// same id. [#task] is confined to one thread; the rest is thread-safe.
+public final class AddressKeeper {
+    private static final Logger LOG = LoggerFactory.getLogger(AddressKeeper.class);
+    private static final long PERIOD_MILLIS = 500;
+    private static final long DUPLICATE_ALARM_MILLIS = 60_000;
+
+    /// The questions block.
+    public interface Network {
+        Occupant occupant(String url);
+
+        /// The last committed entry that the member at the URL has seen this one acknowledge; 0 unless it answers and leads.
+        long acknowledgedIndex(String url);
+
+        /// The members that are answered at another URL than their stored one.
+        Map<Long, String> detours();
+
+        void detour(long member, String url);
+
+    /// Decides about a sender, and where it is answered from now on.
+    default SenderRules.Verdict admit(SenderRules rules) {
+        SenderRules.Verdict verdict = rules.verdict(rules.urlsToAsk().stream().collect(Collectors.toMap(url -> url, this::occupant)));
+        rules.urlAfter(verdict).ifPresent(url -> detour(rules.id(), url));
+        return verdict;
+    }
+    }
+
+    /// @param key        the value of `--id`, or else of `--name`
+    /// @param listedUrls the peer URLs in the settings
+    public record Place(OwnAddress address, String key, List<String> listedUrls, AddressFiles files, long startId) {}
+
+    private final Replica replica;
+    private final Storage log;
+    private final Place place;
+    private final Supplier<Network> network;
+    private final OwnAddress own;
+    private final AddressFiles files;
+    private volatile long duplicateTick;
+    private AddressFiles.@Nullable Note note;
+
+    /// Does not call the replica, which may still be under construction.
+    public AddressKeeper(Replica replica, Storage log, Place place, Supplier<Network> network) {
+        this.replica = replica;
+        this.log = log;
+        this.place = place;
+        this.network = network;
+        own = place.address;
+        files = place.files;
+        note = files.note();
+    }
+
+    public OwnAddress address() {
+        return own;
+    }
+
+    public Task task() {
+        return Task.of("the check of the peer URL", "address", 0, PERIOD_MILLIS, this::run);
+    }
+
+    private void run() {
+        if ((replica.processor.tick() - duplicateTick) * replica.config.timing().tickMillis() > DUPLICATE_ALARM_MILLIS) {
+            alarms().clear(CauseCode.DUPLICATE_MEMBER.toString());
+        }
+        SortedMap<Long, String> others = new TreeMap<>();
+        replica.view().store().members().forEach((id, member) -> others.put(id, member.peerUrl()));
+        String stored = others.remove(self());
+        if (stored == null || !replica.recovered().isDone() || replica.writer.isAbandoned()) {
+            return;
+        }
+        boolean wasDirect = own.listensOn(stored) || (note != null && note.wasDirect() && note.storedUrl().equals(stored));
+        AddressFiles.Note now = new AddressFiles.Note(place.key, stored, actualUrl(stored, wasDirect, others), wasDirect, !others.isEmpty());
+        if (now.hasMoved()) {
+            moved(now, others);
+        } else {
+            alarms().clear(CauseCode.MEMBER_MOVED.toString());
+            avoidLeading(false);
+            files.endMove();
+        }
+        if (replica.view().leads()) {
+            network.get().detours().forEach(this::storeIfConfirmed);
+        }
+        save(now);
+    }
+
+    private String actualUrl(String stored, boolean wasDirect, Map<Long, String> others) {
+        if (wasDirect && !own.listensOn(stored) && own.announced(stored).equals(stored) && replica.leader() == 0
+                && others.entrySet().stream().noneMatch(other -> isAt(other.getKey(), other.getValue()))) {
+            own.trustListener();
+        }
+        if (!own.announced(stored).equals(stored) && network.get().occupant(stored).startId() == place.startId) {
+            own.reachedAt(stored);
+        }
+        return own.announced(stored);
+    }
+
+    private void moved(AddressFiles.Note now, Map<Long, String> others) {
+        Alarm alarm = PlaceAlarms.moved(self(), now.storedUrl(), now.actualUrl(), files.root().path(""));
+        boolean isFirstRound = own.standing(now.storedUrl()) == Standing.UNCHECKED;
+        long acknowledged = isFirstRound ? others.values().stream().mapToLong(network.get()::acknowledgedIndex).max().orElse(0) : 0;
+        if (acknowledged > log.lastIndex()) {
+            haltAsDuplicate(MemberIds.member(self()) + " has acknowledged entry " + acknowledged + " at " + now.storedUrl()
+                    + ", but this log ends at " + log.lastIndex());
+            return;
+        }
+        if (now.hasPeers()) {
+            alarms().raise(alarm);
+        } else if (isFirstRound) {
+            LOG.warn("{}; before you add members, {}", alarm.detail(), alarm.next());
+        }
+        List<String> confirmedUrls = files.confirmedMove();
+        own.checked(confirmedUrls != null);
+        // followers forward requests to the leader's stored URL
+        avoidLeading(confirmedUrls == null && now.hasPeers());
+        if (confirmedUrls != null && replica.view().leads()) {
+            storeIfConfirmed(self(), now.actualUrl());
+        }
+        if (confirmedUrls != null) {
+            Stream.concat(confirmedUrls.stream(), place.listedUrls.stream()).distinct().forEach(url -> lookForPeer(url, others));
+        }
+    }
+
+    private void lookForPeer(String url, Map<Long, String> others) {
+        Occupant found = network.get().occupant(url);
+        String stored = others.get(found.id());
+        if (stored != null && found.is(clusterId(), found.id()) && !network.get().detours().containsValue(url) && !isAt(found.id(), stored)) {
+            network.get().detour(found.id(), url);
+        }
+    }
+
+    /// The next round repeats a change that is refused because another is in progress.
+    private void storeIfConfirmed(long member, String url) {
+        Occupant found = network.get().occupant(url);
+        if (found.is(clusterId(), member) && found.standing() == Standing.CONFIRMED) {
+            replica.requests().change(new MemberChange.UpdatePeerUrl(member, url, true), false, _ -> {});
+        }
+    }
+
+    private void avoidLeading(boolean avoids) {
+        replica.processor.handover().moved(avoids);
+    }
+
+    private void save(AddressFiles.Note now) {
+        try {
+            if (!now.equals(note)) {
+                files.write(now);
+                note = now;
+            }
+        } catch (StorageException e) {
+            if (e.code() != StorageException.StorageFault.NO_SPACE) {
+                // a failed sync is not repeated
+                note = now;
+                LOG.warn("{}", e.getMessage());
+            }
+        }
+    }
+
+    /// Ends this process, because it runs on a copy of the member's directory.
+    public void haltAsDuplicate(String evidence) {
+        StorageException reason;
+        try {
+            synchronized (this) {
+                reason = files.markDuplicate(evidence);
+            }
+        } catch (StorageException e) {
+            reason = e;
+        }
+        replica.fatal.halt(reason);
+    }
+
+    /// A second process of a member was refused.
+    public void duplicateSeen(long member, String detail) {
+        duplicateTick = replica.processor.tick();
+        alarms().raise(PlaceAlarms.duplicate(member, detail));
+    }
+
+    /// A sender knows this member with another directory. A member with peers hears that from them; one without has founded the sender's
+    /// cluster again while nobody could reach it.
+    public void knownWithOtherDirectory(long sender) {
+        StoreState store = replica.view().store();
+        if (store.members().keySet().equals(Set.of(self())) && store.membership().removed().isEmpty() && replica.recovered().isDone()) {
+            alarms().raise(PlaceAlarms.foundedTwice(self(), sender, files.root().path("")));
+            replica.foundedTwice();
+        }
+    }
+
+    private boolean isAt(long member, String url) {
+        return network.get().occupant(url).is(clusterId(), member);
+    }
+
+    private long self() {
+        return replica.config.self().id();
+    }
+
+    private String clusterId() {
+        return replica.config.self().clusterId();
+    }
+
+    private Alarms alarms() {
+        return replica.instruments().alarms();
+    }
+}

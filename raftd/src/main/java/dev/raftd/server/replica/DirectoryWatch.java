@@ -1,0 +1,67 @@
+package dev.raftd.server.replica;
+
+import dev.raftd.server.storage.OwnedDirectory;
+import dev.raftd.server.storage.StorageException;
+import dev.raftd.server.task.Task;
+import dev.raftd.why.PlaceAlarms;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Takes a member out of service when it loses its data directory. The process keeps running, because its open files and its memory may
+/// be the last copy of the data. Thread-safe.
+public final class DirectoryWatch implements FatalHandler {
+    public static final long PERIOD_MILLIS = 500;
+    /// A leader without a quorum steps down within two election timeouts.
+    private static final int PROOF_TIMEOUTS = 10;
+
+    private final OwnedDirectory directory;
+    private final Supplier<@Nullable Replica> member;
+    private final FatalHandler exit;
+    /// Since when this member has answered no leader; confined to the thread of [#task].
+    private long withdrawnTick = Long.MAX_VALUE;
+
+    /// @param member returns null until the replica exists
+    public DirectoryWatch(OwnedDirectory directory, Supplier<@Nullable Replica> member, FatalHandler exit) {
+        this.directory = directory;
+        this.member = member;
+        this.exit = exit;
+    }
+
+    /// Ends the process, unless the failure follows from the loss of the directory.
+    @Override
+    public void halt(Throwable cause) {
+        if (!(cause instanceof StorageException) || check() == null) {
+            exit.halt(cause);
+        }
+    }
+
+    /// @param repairsItself whether the member exits for a repair, once the others have shown that they have a quorum without it
+    public Task task(boolean repairsItself) {
+        return Task.of("the check of the data directory", "directory", 0, PERIOD_MILLIS, () -> {
+            String loss = check();
+            if (loss != null && repairsItself && isDispensable(Objects.requireNonNull(member.get()))) {
+                exit.halt(new StorageException(StorageException.StorageFault.CORRUPT, loss, "The other members have the data."));
+            }
+        });
+    }
+
+    private boolean isDispensable(Replica replica) {
+        if (replica.processor.isWithdrawn()) {
+            withdrawnTick = Math.min(withdrawnTick, replica.processor.tick());
+        }
+        return replica.ignoredLeaderTick - withdrawnTick >= (long) PROOF_TIMEOUTS * replica.config.timing().electionTicks();
+    }
+
+    private @Nullable String check() {
+        Replica replica = member.get();
+        String loss = replica == null ? null : directory.findLoss();
+        if (replica != null && loss != null && !replica.writer.isAbandoned()) {
+            replica.writer.abandon();
+            replica.runOnLoop(replica.processor::directoryLost);
+            replica.instruments().alarms()
+                    .raise(PlaceAlarms.directoryLost(replica.config.self().id(), loss, replica.config.self().clientUrl()));
+        }
+        return loss;
+    }
+}

@@ -1,0 +1,46 @@
+package dev.raftd.server.sim;
+
+import dev.raftd.server.incarnation.Occupant;
+import dev.raftd.server.incarnation.SenderRules;
+import dev.raftd.server.replica.AddressKeeper;
+import dev.raftd.server.transport.PeerDirectory;
+import java.util.Map;
+
+/// How a [RepairMember] finds its peers. The questions take no time.
+record SimAddresses(RepairWorld world, RepairMachine machine, long id, PeerDirectory directory) implements AddressKeeper.Network {
+    SenderRules.Verdict check(SenderRules rules) {
+        if (!rules.needsOccupants()) {
+            return SenderRules.Verdict.AT_STORED_URL;
+        }
+        SenderRules.Verdict verdict = admit(rules);
+        world.coverage.hit("sender: " + verdict);
+        return verdict;
+    }
+
+    @Override
+    public Occupant occupant(String url) {
+        return world.occupant(machine, url);
+    }
+
+    @Override
+    public long acknowledgedIndex(String url) {
+        long[] index = {0};
+        RepairMachine other = world.at(url);
+        if (other != null && world.isConnected(machine, other) && other.member() instanceof RepairMember member) {
+            other.run(() -> member.state(id, state -> index[0] = state.acknowledgedIndex()));
+        }
+        return index[0];
+    }
+
+    @Override
+    public Map<Long, String> detours() {
+        return directory.detours();
+    }
+
+    @Override
+    public void detour(long member, String url) {
+        if (directory.answerAt(member, url)) {
+            machine.trace("answers " + member + " at " + url);
+        }
+    }
+}

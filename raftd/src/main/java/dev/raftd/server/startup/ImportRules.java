@@ -1,0 +1,19 @@
+package dev.raftd.server.startup;
+
+import dev.raftd.server.follow.SourceMember;
+import dev.raftd.server.process.UnavailableException;
+import java.util.List;
+
+/// Decides whether a source may be imported, once a connection to it has given the facts.
+public final class ImportRules {
+    private ImportRules() {}
+
+    /// A CORRUPT alarm for an id that is no member's is the fence of a switch. A second copy would serve the outdated keys as current ones.
+    public static void requireUnfenced(List<Long> corruptIds, List<SourceMember.SourceVoter> voters) throws UnavailableException {
+        if (corruptIds.stream().anyMatch(id -> id != 0 && voters.stream().noneMatch(voter -> voter.id() == id))) {
+            throw new UnavailableException("source_fenced", "--follow: the source is fenced, so a copy has replaced it, or is doing so; "
+                    + "if this member has lost its data, run 'raftctl members replace' against that copy, and start it with --join; if all "
+                    + "have, restore the copy's backup; only to give up that copy and its writes, run 'etcdctl alarm disarm' on the source");
+        }
+    }
+}

@@ -1,0 +1,184 @@
+package dev.raftd.server.storage;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/// Notices that the data directory of a running member was deleted, moved or replaced, and then refuses every access by name. Open files
+/// cannot reveal that, because they stay usable without a name. Thread-safe.
+public final class OwnedDirectory {
+    private static final List<String> OPEN_IN_ROOT = List.of(DataDir.LOCK, DataDir.PEERS);
+
+    private final Disk root;
+    /// Those files and the segments. They are open, so the file system cannot give their keys to other files.
+    private final Map<String, PinnedFile> openFiles = new ConcurrentSkipListMap<>();
+    private final Map<String, PinnedFile> snapshots = new ConcurrentSkipListMap<>();
+    /// Null until [#pin].
+    private volatile @Nullable String incarnation;
+    private volatile @Nullable String loss;
+
+    private record PinnedFile(Disk directory, String name, Object key) {}
+
+    public OwnedDirectory(Disk root) {
+        this.root = root;
+    }
+
+    /// The member must make all its changes through this.
+    public Disk disk() {
+        return new GuardedDisk(root, true);
+    }
+
+    /// Remembers the member's files. Call it once the start is counted, and before the member's threads run.
+    public void pin() {
+        try {
+            for (Disk directory : List.of(root, root.directory(DataDir.WAL), root.directory(DataDir.SNAPSHOTS))) {
+                for (Disk.FileSize file : directory.list()) {
+                    if (!directory.equals(root) || OPEN_IN_ROOT.contains(file.name())) {
+                        remember(directory, file.name());
+                    }
+                }
+            }
+            incarnation = readIncarnation();
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot read " + root.path(""));
+        }
+    }
+
+    private String readIncarnation() {
+        return Objects.requireNonNullElse(DataDir.readNote(root, DataDir.INCARNATION), "");
+    }
+
+    private void remember(Disk directory, String name) throws IOException {
+        boolean isSnapshot = name.endsWith(SnapshotFormat.SUFFIX);
+        Object key = isSnapshot || OPEN_IN_ROOT.contains(name) || name.endsWith(SegmentFormat.SEGMENT_SUFFIX) ? directory.fileKey(name) : null;
+        if (key != null) {
+            (isSnapshot ? snapshots : openFiles).put(directory.path(name), new PinnedFile(directory, name, key));
+        }
+    }
+
+    private void forget(String path) {
+        openFiles.remove(path);
+        snapshots.remove(path);
+    }
+
+    /// Looks at the directory, and returns what has happened to it; null if no loss shows. A loss is final.
+    public @Nullable String findLoss() {
+        try {
+            String found = loss != null || incarnation == null ? null : compare();
+            if (found != null) {
+                loss = found;
+            }
+        } catch (IOException | StorageException e) {
+            // a failing disk stops the member at its next write, and a lack of file descriptors passes
+        }
+        return loss;
+    }
+
+    private @Nullable String compare() throws IOException {
+        for (String path : openFiles.keySet()) {
+            if (isGone(path)) {
+                boolean isWhole = isGone(root.path(DataDir.LOCK)) && isGone(root.path(DataDir.PEERS));
+                return (isWhole ? root.path("") : path) + " was deleted, moved or replaced";
+            }
+        }
+        if (root.fileKey(DataDir.IDENTITY) == null || !readIncarnation().equals(incarnation)) {
+            return "the files in " + root.path("") + " were deleted or overwritten";
+        }
+        // one missing snapshot is no loss, because a start can use the other
+        List<PinnedFile> known = List.copyOf(snapshots.values());
+        for (PinnedFile snapshot : known) {
+            if (snapshot.directory.fileKey(snapshot.name) != null || !snapshots.containsValue(snapshot)) {
+                return null;
+            }
+        }
+        return known.isEmpty() ? null : "the snapshots in " + root.path(DataDir.SNAPSHOTS) + " were deleted or moved";
+    }
+
+    /// Looks the file up again at the end, because the member itself may have deleted it meanwhile.
+    private boolean isGone(String path) throws IOException {
+        PinnedFile file = openFiles.get(path);
+        return file != null && !file.key.equals(file.directory.fileKey(file.name)) && file.equals(openFiles.get(path));
+    }
+
+    private final class GuardedDisk implements Disk {
+        private final Disk directory;
+        private final boolean isRoot;
+
+        GuardedDisk(Disk directory, boolean isRoot) {
+            this.directory = directory;
+            this.isRoot = isRoot;
+        }
+
+        private Disk owned() throws IOException {
+            if (loss != null || (isGone(root.path(DataDir.PEERS)) && findLoss() != null)) {
+                throw new IOException("the member has lost its data directory: " + loss);
+            }
+            return directory;
+        }
+
+        @Override
+        public DiskFile open(String name, OpenMode mode) throws IOException {
+            return owned().open(name, mode);
+        }
+
+        @Override
+        public void rename(String from, String to) throws IOException {
+            forget(path(from));
+            forget(path(to));
+            owned().rename(from, to);
+            if (!isRoot) {
+                remember(directory, to);
+            }
+        }
+
+        @Override
+        public void delete(String name) throws IOException {
+            forget(path(name));
+            owned().delete(name);
+        }
+
+        @Override
+        public boolean hasHardLinks(String name) throws IOException {
+            return owned().hasHardLinks(name);
+        }
+
+        @Override
+        public @Nullable Object fileKey(String name) throws IOException {
+            return owned().fileKey(name);
+        }
+
+        @Override
+        public List<FileSize> list() throws IOException {
+            return owned().list();
+        }
+
+        @Override
+        public void sync() throws IOException {
+            owned().sync();
+        }
+
+        @Override
+        public Disk directory(String name) throws IOException {
+            return new GuardedDisk(owned().directory(name), false);
+        }
+
+        @Override
+        public long freeBytes() {
+            return directory.freeBytes();
+        }
+
+        @Override
+        public @Nullable Closeable lock(String name) throws IOException {
+            return owned().lock(name);
+        }
+
+        @Override
+        public String path(String name) {
+            return directory.path(name);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package dev.raftd.server.transport;
+
+import dev.raftd.MemberIds;
+import dev.raftd.server.incarnation.Incarnation;
+import dev.raftd.server.incarnation.Occupant;
+import dev.raftd.server.incarnation.SenderRules;
+import dev.raftd.server.repair.PeerState;
+import dev.raftd.server.replica.AddressKeeper;
+import java.io.IOException;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Applies the [SenderRules] to handshakes, and keeps the resulting detours. Thread-safe.
+///
+/// @param directory guarded by itself
+/// @param changed   called with that lock after the URL of a peer has changed
+record SenderAddresses(TransportConfig config, PeerDialer dialer, PeerDirectory directory, Runnable changed) implements AddressKeeper.Network {
+    private static final Logger LOG = LoggerFactory.getLogger(SenderAddresses.class);
+    private static final int REQUEST_MILLIS = 2_000;
+
+    /// Null if the sender needs no [#admit].
+    @Nullable
+    SenderRules rulesFor(Handshake h, @Nullable Incarnation known, boolean isKnownOpen) {
+        synchronized (directory) {
+            SenderRules.Urls urls = directory.urlsOf(h.from(), h.url());
+            SenderRules rules = urls == null ? null : new SenderRules(h.clusterId(), h.from(), h.incarnation(), known, isKnownOpen, urls);
+            return rules != null && rules.needsOccupants() ? rules : null;
+        }
+    }
+
+    @Override
+    public Occupant occupant(String url) {
+        return OccupantProbe.ask(dialer, url);
+    }
+
+    @Override
+    public long acknowledgedIndex(String url) {
+        try {
+            PeerState state = RepairClient.state(dialer, url, config.id(), REQUEST_MILLIS);
+            return state.clusterId() == Long.parseUnsignedLong(config.clusterId(), 16) ? state.acknowledgedIndex() : 0;
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    @Override
+    public Map<Long, String> detours() {
+        synchronized (directory) {
+            return directory.detours();
+        }
+    }
+
+    @Override
+    public void detour(long member, String url) {
+        synchronized (directory) {
+            if (directory.answerAt(member, url)) {
+                LOG.info("found {} at {}", MemberIds.member(member), PeerUrl.parse(url));
+                changed.run();
+            }
+        }
+    }
+}
