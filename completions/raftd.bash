@@ -173,6 +173,7 @@ function _complete_raftd() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover copies" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover delete-copy" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover inspect" ];    then _picocli_raftd_recover; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover move" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover set-aside" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover start-empty" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup export" ];    then _picocli_raftd_backup; return $?; fi
@@ -199,17 +200,19 @@ function _complete_raftd() {
   local cmds16=(recover copies)
   local cmds17=(recover delete-copy)
   local cmds18=(recover inspect)
-  local cmds19=(recover set-aside)
-  local cmds20=(recover start-empty)
-  local cmds21=(backup export)
-  local cmds22=(backup list)
-  local cmds23=(backup verify)
+  local cmds19=(recover move)
+  local cmds20=(recover set-aside)
+  local cmds21=(recover start-empty)
+  local cmds22=(backup export)
+  local cmds23=(backup list)
+  local cmds24=(backup verify)
 
-  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftd_backup_verify; return $?; fi
-  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftd_backup_list; return $?; fi
-  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftd_backup_export; return $?; fi
-  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftd_recover_startempty; return $?; fi
-  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftd_recover_setaside; return $?; fi
+  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftd_backup_verify; return $?; fi
+  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftd_backup_list; return $?; fi
+  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftd_backup_export; return $?; fi
+  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftd_recover_startempty; return $?; fi
+  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftd_recover_setaside; return $?; fi
+  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftd_recover_move; return $?; fi
   if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftd_recover_inspect; return $?; fi
   if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftd_recover_deletecopy; return $?; fi
   if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftd_recover_copies; return $?; fi
@@ -1019,7 +1022,7 @@ function _picocli_raftd_recover() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="apply copies delete-copy inspect set-aside start-empty"
+  local commands="apply copies delete-copy inspect move set-aside start-empty"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -2241,6 +2244,33 @@ function _picocli_raftd_recover_inspect() {
       type compopt &>/dev/null && compopt -o filenames
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `move` subcommand.
+function _picocli_raftd_recover_move() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts="'--peer-urls'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--peer-urls')
+      return
       ;;
   esac
 

@@ -52,7 +52,7 @@ public record HealthCheck(Severity severity, Diagnosis diagnosis) {
         Evidence member = state.member(id);
         return member == null
                 || !(isLoopStuck(member) || ErrorCode.DIRECTORY_LOST.toString().equals(member.notServingReason())
-                || member.writer().full() || member.writer().stalledMillis() >= member.electionMillis());
+                        || member.writer().full() || member.writer().stalledMillis() >= member.electionMillis());
     }
 
     private static boolean keepsUp(ClusterState state, Evidence leader, long id) {

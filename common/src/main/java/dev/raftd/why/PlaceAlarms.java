@@ -36,7 +36,8 @@ public final class PlaceAlarms {
 
     public static Alarm duplicate(long member, String detail) {
         return new Alarm(CauseCode.DUPLICATE_MEMBER.toString(),
-                "a second process with the id of " + MemberIds.member(member) + " was refused: " + detail, CauseCode.DUPLICATE_MEMBER.next());
+                "a second process with the id of " + MemberIds.member(member) + " was refused: " + detail,
+                CauseCode.DUPLICATE_MEMBER.next());
     }
 
     public static Alarm directoryLost(long member, String loss, String clientUrl) {
@@ -48,7 +49,8 @@ public final class PlaceAlarms {
 
     public static Alarm foundedTwice(long member, long witness, String dataDir) {
         return new Alarm(ErrorCode.STATE_DIFFERS.toString(),
-                MemberIds.member(member) + " has founded a second cluster: " + MemberIds.member(witness) + " knows it with another directory",
+                MemberIds.member(member) + " has founded a second cluster: " + MemberIds.member(witness)
+                        + " knows it with another directory",
                 "stop it, and start it with its original directory; if that is lost, run 'raftctl members replace' against the other members, "
                         + "and before it joins them: raftd recover set-aside " + quoted(dataDir));
     }

@@ -29,7 +29,8 @@ public final class PlaceTrouble {
     static Diagnosis addTo(Diagnosis diagnosis, ClusterState state) {
         // of several lost directories, the most complete store comes first
         List<Cause> displaced = Stream.concat(
-                causes(state.members().stream().sorted(Comparator.comparingLong(PlaceTrouble::applied).reversed()), CauseCode.DIRECTORY_LOST),
+                causes(state.members().stream().sorted(Comparator.comparingLong(PlaceTrouble::applied).reversed()),
+                        CauseCode.DIRECTORY_LOST),
                 causes(state.members().stream(), CauseCode.MEMBER_MOVED)).toList();
         List<Cause> duplicates = causes(state.members().stream(), CauseCode.DUPLICATE_MEMBER).distinct().toList();
         return (displaced.isEmpty() ? diagnosis : explained(diagnosis, displaced, state.leader() != null)).withProblems(duplicates,

@@ -29,7 +29,8 @@ final class ClonedMemberIT {
     void clonesAreRefusedAndNamedEvenWhileTheirMemberIsDown() throws Exception {
         List<Member> members = machines.found(urls, "--election-timeout=4000");
         for (int number = 4; number <= 6; number++) {
-            machines.shell("kill -STOP %d; cp -a 'data 2' 'data %d'; kill -CONT %d".formatted(members.get(1).pid(), number, members.get(1).pid()));
+            machines.shell(
+                    "kill -STOP %d; cp -a 'data 2' 'data %d'; kill -CONT %d".formatted(members.get(1).pid(), number, members.get(1).pid()));
         }
         expectRefusal(4, "was found running at " + urls.get(1));
         assertThat(machines.awaitWhy(members, "duplicate_member", "data 4")).doesNotContain("exited");

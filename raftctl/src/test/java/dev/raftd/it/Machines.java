@@ -39,7 +39,8 @@ final class Machines implements AutoCloseable {
 
     Member start(int number, Path data, List<String> peerUrls, String... options) throws IOException {
         String client = urls(1).getFirst();
-        String list = IntStream.range(0, peerUrls.size()).mapToObj(i -> "m" + (i + 1) + "=" + peerUrls.get(i)).collect(Collectors.joining(","));
+        String list = IntStream.range(0, peerUrls.size()).mapToObj(i -> "m" + (i + 1) + "=" + peerUrls.get(i))
+                .collect(Collectors.joining(","));
         List<String> words = Dist.command("raftd", "etcd", "--name=m" + number, "--initial-cluster=" + list,
                 "--listen-peer-urls=" + peerUrls.get(number - 1), "--listen-client-urls=" + client, "--data-dir=" + data,
                 "--segment-size=1MiB", "--reserve-size=0");
@@ -96,7 +97,8 @@ final class Machines implements AutoCloseable {
 
     /// Runs a script beside the data directories, and returns its output.
     String shell(String script) throws IOException, InterruptedException {
-        Dist.Result result = Dist.run("", List.of("sh", "-ec", "cd \"$0\"; PATH=$1/bin:$PATH; " + script, dir.toString(), Dist.HOME.toString()));
+        Dist.Result result = Dist.run("",
+                List.of("sh", "-ec", "cd \"$0\"; PATH=$1/bin:$PATH; " + script, dir.toString(), Dist.HOME.toString()));
         assertThat(result.status()).as("%s: %s", script, result).isZero();
         return result.out();
     }

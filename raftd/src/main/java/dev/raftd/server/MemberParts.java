@@ -83,7 +83,8 @@ final class MemberParts {
     ///
     /// @param onRemoved called on the raft loop when a removed member may stop
     /// @param onLevel   called in the background with a new format level
-    record Outputs(OwnedDirectory directory, AuditLog audit, @Nullable RecordingWriter recordings, ProcessExit exit, Runnable onRemoved, IntConsumer onLevel) {}
+    record Outputs(OwnedDirectory directory, AuditLog audit, @Nullable RecordingWriter recordings, ProcessExit exit, Runnable onRemoved,
+            IntConsumer onLevel) {}
 
     MemberParts(ComponentConfigs configs, MemberFiles files, SnapshotPreload preload, Bootstrap bootstrap, RealHost host, Outputs outputs) {
         this.configs = configs;
@@ -97,7 +98,8 @@ final class MemberParts {
         FlightRecording recording = new FlightRecording(config.recording().events(), plan.bytes(MemoryPlan.Share.RECORDING),
                 outputs.recordings);
         directory = directoryWatch();
-        Replica.ReplicaEnvironment environment = new Replica.ReplicaEnvironment(receiver -> createTransport(receiver, files, host), background, directory, System::nanoTime, new UrlProbe(dialer), outputs.onRemoved, recording, budgets);
+        Replica.ReplicaEnvironment environment = new Replica.ReplicaEnvironment(receiver -> createTransport(receiver, files, host),
+                background, directory, System::nanoTime, new UrlProbe(dialer), outputs.onRemoved, recording, budgets);
         replica = new Replica(configs.replica(), files.recovered(), bootstrap, environment, listeners(watches, commits, host.tls), preload);
         preload.close();
 
@@ -144,7 +146,8 @@ final class MemberParts {
 
     private HttpTransport createTransport(Replica receiver, MemberFiles files, RealHost host) {
         addresses = new AddressKeeper(receiver, files.recovered().log(),
-                host.settings().place(outputs.directory.disk(), files.knownPeers().self().current().startId()), () -> transport().addresses());
+                host.settings().place(outputs.directory.disk(), files.knownPeers().self().current().startId()),
+                () -> transport().addresses());
         transport = new HttpTransport(configs.transport(), host.dialer, receiver, new SnapshotFiles(files.recovered().snapshots()),
                 peerView(receiver), files.knownPeers(), registry);
         outputs.exit.onTransportCreated(transport::peerUrls, transport::disconnect);

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// What the peer port sees of the member.
 ///
 /// @param currentSite must not block
-record PeerView(MemberConfig config, Replica replica, FatalHandler exit, Supplier<MemberSite> currentSite, AddressKeeper keeper) implements ClusterView {
+record PeerView(MemberConfig config, Replica replica, FatalHandler exit, Supplier<MemberSite> currentSite,
+        AddressKeeper keeper) implements ClusterView {
     @Override
     public @Nullable MemberSite site() {
         return currentSite.get();

@@ -63,7 +63,8 @@ public final class Raftd implements StartHost.Attempt {
     private @Nullable Loaded loaded;
     private @Nullable TaskTable tasks;
 
-    private record Opened(ComponentConfigs configs, OwnedDirectory owned, DataDir dir, boolean isNew, String previousExit, SnapshotPreload preload,
+    private record Opened(ComponentConfigs configs, OwnedDirectory owned, DataDir dir, boolean isNew, String previousExit,
+            SnapshotPreload preload,
             Recovery.Recovered recovered, MemberParts.Outputs outputs) {}
 
     private record Loaded(MemberFiles files, MemberParts parts, HistoryFiles history) {}
@@ -163,7 +164,8 @@ public final class Raftd implements StartHost.Attempt {
         started.release(member.files.peerFile());
         Identity identity = data.dir.identity();
         tasks = started.add(new TaskTable(config, parts.tasks,
-                new TaskTable.Subjects(replica, parts.gate, parts.etcd, parts.copy, parts.archiver, member.history, parts.directory, parts.addresses()),
+                new TaskTable.Subjects(replica, parts.gate, parts.etcd, parts.copy, parts.archiver, member.history, parts.directory,
+                        parts.addresses()),
                 new TaskTable.Ports(clients, parts.transport(), host.tls, host.dialer),
                 repair == null ? null : () -> repair.acknowledgedIndex(host, identity), exit));
         tasks.start(parts.registry);

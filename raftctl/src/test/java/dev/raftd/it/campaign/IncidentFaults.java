@@ -127,7 +127,8 @@ final class IncidentFaults {
                         .repairedBy(AdvisedStep.REPAIR_DISK),
                 slow("the leader's syncs block for 12 s while its storage path fails over", Victim.LEADER, Set.of(CauseCode.DISK_STALLED),
                         scene -> disk(scene.victim(), DiskFault.Kind.SLOW_SYNC, 12_000)).repairedBy(AdvisedStep.REPAIR_DISK),
-                slow("a cleanup script moves away the data directory of the running leader", Victim.LEADER, Set.of(CauseCode.DIRECTORY_LOST), IncidentFaults::dataMovedAway).repairedBy(AdvisedStep.SAVE_SNAPSHOT),
+                slow("a cleanup script moves away the data directory of the running leader", Victim.LEADER,
+                        Set.of(CauseCode.DIRECTORY_LOST), IncidentFaults::dataMovedAway).repairedBy(AdvisedStep.SAVE_SNAPSHOT),
                 slow("fsck moves one of a follower's log segments to lost+found", Victim.FOLLOWER, Set.of(CauseCode.EXITED),
                         IncidentFaults::segmentLost).repairedBy(AdvisedStep.REPLACE));
     }

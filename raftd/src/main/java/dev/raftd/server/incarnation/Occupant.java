@@ -9,14 +9,16 @@ public record Occupant(Presence presence, String clusterId, long id, long startI
         /// The port is closed, or belongs to another program.
         NO_MEMBER,
         /// The connection was accepted, but not answered.
-        HANGS, UNREACHABLE
+        HANGS,
+        UNREACHABLE
     }
 
     /// How a member's own address relates to the peer URL in its store.
     public enum Standing {
         AT_STORED_URL,
         /// Its settings give another URL, and it has not yet ruled out a proxy or an outdated copy.
-        UNCHECKED, MOVED,
+        UNCHECKED,
+        MOVED,
         /// An operator has confirmed the move, so the leader stores the new URL.
         CONFIRMED
     }

@@ -23,9 +23,11 @@ public record SenderRules(String clusterId, long id, Incarnation sender, @Nullab
     public record Urls(String stored, String current, String announced) {}
 
     public enum Verdict {
-        AT_STORED_URL, AT_ANNOUNCED_URL,
+        AT_STORED_URL,
+        AT_ANNOUNCED_URL,
         /// The member may still be running elsewhere. The sender tries again.
-        UNDECIDED, DUPLICATE
+        UNDECIDED,
+        DUPLICATE
     }
 
     /// If not, the sender is accepted, and answered as before.

@@ -52,12 +52,12 @@ public final class AddressKeeper {
 
         void detour(long member, String url);
 
-    /// Decides about a sender, and where it is answered from now on.
-    default SenderRules.Verdict admit(SenderRules rules) {
-        SenderRules.Verdict verdict = rules.verdict(rules.urlsToAsk().stream().collect(Collectors.toMap(url -> url, this::occupant)));
-        rules.urlAfter(verdict).ifPresent(url -> detour(rules.id(), url));
-        return verdict;
-    }
+        /// Decides about a sender, and where it is answered from now on.
+        default SenderRules.Verdict admit(SenderRules rules) {
+            SenderRules.Verdict verdict = rules.verdict(rules.urlsToAsk().stream().collect(Collectors.toMap(url -> url, this::occupant)));
+            rules.urlAfter(verdict).ifPresent(url -> detour(rules.id(), url));
+            return verdict;
+        }
     }
 
     /// @param key        the value of `--id`, or else of `--name`
@@ -103,7 +103,8 @@ public final class AddressKeeper {
             return;
         }
         boolean wasDirect = own.listensOn(stored) || (note != null && note.wasDirect() && note.storedUrl().equals(stored));
-        AddressFiles.Note now = new AddressFiles.Note(place.key, stored, actualUrl(stored, wasDirect, others), wasDirect, !others.isEmpty());
+        AddressFiles.Note now = new AddressFiles.Note(place.key, stored, actualUrl(stored, wasDirect, others), wasDirect,
+                !others.isEmpty());
         if (now.hasMoved()) {
             moved(now, others);
         } else {
@@ -157,7 +158,8 @@ public final class AddressKeeper {
     private void lookForPeer(String url, Map<Long, String> others) {
         Occupant found = network.get().occupant(url);
         String stored = others.get(found.id());
-        if (stored != null && found.is(clusterId(), found.id()) && !network.get().detours().containsValue(url) && !isAt(found.id(), stored)) {
+        if (stored != null && found.is(clusterId(), found.id()) && !network.get().detours().containsValue(url)
+                && !isAt(found.id(), stored)) {
             network.get().detour(found.id(), url);
         }
     }

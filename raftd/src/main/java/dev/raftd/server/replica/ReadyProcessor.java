@@ -377,15 +377,15 @@ final class ReadyProcessor implements ReadyHandler {
         transfers.ticked(now);
         storage.backups.ticked(view, applier.term(), now);
         if (!storage.writer.isAbandoned()) {
-storage.compactor.ticked(config.timing().tickMillis(), view, applier.term());
-        storage.compactor.maybeWriteIndex(storage.index, view, applier.term());
-}
+            storage.compactor.ticked(config.timing().tickMillis(), view, applier.term());
+            storage.compactor.maybeWriteIndex(storage.index, view, applier.term());
+        }
         storage.writer.ticked();
         checkDisk();
         handover.avoidLeading();
         if (!storage.writer.isAbandoned()) {
-storage.maintenance.ticked(config.timing().tickMillis());
-}
+            storage.maintenance.ticked(config.timing().tickMillis());
+        }
         parts.inbox.ticked(now, view.store()::wasRemoved);
         levels.applied(view.store());
         upkeep.announce();

@@ -126,7 +126,7 @@ public final class LifeCycleSimulation {
         first.forcesNewCluster = false;
         if (!repairs) {
             othersThan(first).forEach(added -> admit(added, new MemberChange.Add(++lastId, added.url, false)));
-            
+
         }
     }
 
@@ -151,9 +151,11 @@ public final class LifeCycleSimulation {
         machine.id = lastId;
         machine.listed = world.machines.size();
         if (world.copy == null && random.percent(30)) {
+            // a founder does not wait for silent members
+            world.machines.forEach(each -> each.disk().crashAt(Long.MAX_VALUE));
             scene.await("the addition of " + machine.name, () -> {
                 propose(change);
-                return world.running().stream().allMatch(member -> member.replica.view().isMember(machine.id));
+                return !world.running().isEmpty() && world.running().stream().allMatch(member -> member.replica.view().isMember(machine.id));
             });
             machine.joins = false;
             expectRefusal("wrong_cluster", machine);
@@ -169,12 +171,12 @@ public final class LifeCycleSimulation {
     }
 
     private void propose(MemberChange change) {
-for (RepairMember member : world.running()) {
-                if (member.replica.view().leads() && !member.replica.view().isMember(change.id())) {
-                    member.replica.requests().change(change, false, _ -> {});
-                }
+        for (RepairMember member : world.running()) {
+            if (member.replica.view().leads() && !member.replica.view().isMember(change.id())) {
+                member.replica.requests().change(change, false, _ -> {});
             }
-            }
+        }
+    }
 
     private List<RepairMachine> othersThan(RepairMachine machine) {
         return world.machines.stream().filter(other -> !other.equals(machine)).toList();

@@ -96,7 +96,8 @@ final class PlaceFaults {
         world.separated.clear();
         scene.pass(5 * SECOND);
         check(world.running().equals(originals), "NOT_DISPLACED", "a clone has stopped a member");
-        check(world.clones.stream().allMatch(clone -> new AddressFiles(clone.disk()).duplicate() != null), "NOT_DISPLACED", "a clone is not refused");
+        check(world.clones.stream().allMatch(clone -> new AddressFiles(clone.disk()).duplicate() != null), "NOT_DISPLACED",
+                "a clone is not refused");
         // the clones keep restarting while their members do
         scene.disturb(List.of());
         scene.recover();

@@ -78,7 +78,8 @@ final class RepairMember implements Transport {
     private final OwnedDirectory directory;
     private MemberView traced;
 
-    RepairMember(RepairWorld world, RepairMachine machine, OwnedDirectory owned, DataDir dir, Recovery.Recovered recovered, Bootstrap bootstrap) {
+    RepairMember(RepairWorld world, RepairMachine machine, OwnedDirectory owned, DataDir dir, Recovery.Recovered recovered,
+            Bootstrap bootstrap) {
         this.world = world;
         this.machine = machine;
         id = dir.identity().memberId();

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// @param founders  empty unless the directory was restored, and has not been started yet
 /// @param listFault why the list of members does not describe this one; checked only if the start uses that list
 record DirectoryFacts(Set<Mark> marks, StartHost.Surroundings surroundings, @Nullable Identity owner, @Nullable StorageException fault,
-        List<RestoredFounder> founders, FoundersOrigin origin, @Nullable UsageException listFault, LastRun lastRun) implements StartFacts.Stage {
+        List<RestoredFounder> founders, FoundersOrigin origin, @Nullable UsageException listFault,
+        LastRun lastRun) implements StartFacts.Stage {
     enum Mark {
         IDENTITY_FILE,
         DATA,

@@ -6,7 +6,6 @@ import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.EtcdDataDir;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.repair.KeptCopies;
-import dev.raftd.server.repair.RepairIds;
 import dev.raftd.server.settings.ClusterConfig;
 import dev.raftd.server.startup.DirectoryFacts.Mark;
 import dev.raftd.server.startup.StartFacts.Progress;
@@ -99,9 +98,8 @@ record DirectoryRules(StartSettings settings, DirectoryFacts directory, @Nullabl
 
     private void requireOwnData() throws UsageException {
         Identity owner = directory.owner();
-        ClusterConfig.RepairSettings repair = settings.cluster().repair();
         if (owner != null && owner.memberId() != settings.id()
-                && (repair == null || !RepairIds.isFor(repair.peerUrl().url(), owner.memberId()))) {
+                && !RepairPlan.isRepairedId(owner.memberId(), settings.cluster(), directory.lastRun().address())) {
             throw new UsageException("--force-new-cluster: " + settings.dir() + " belongs to member " + owner.memberId() + ", not "
                     + settings.id() + "; correct --id or --data-dir");
         }

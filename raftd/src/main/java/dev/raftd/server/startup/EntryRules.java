@@ -30,7 +30,7 @@ record EntryRules(StartSettings settings, DirectoryFacts directory, @Nullable Me
         AddressFiles.Note address = directory.lastRun().address();
         // nobody else can be at a URL on which this process may listen
         return progress == Progress.CHECKED && owner != null && address != null && isClaimed(owner, address) && address.hasPeers()
-                
+
                 && !address.actualUrl().equals(settings.listenUrl()) ? new StartPlan.LookForTwin(owner, address.actualUrl(), plan) : plan;
     }
 
@@ -75,7 +75,8 @@ record EntryRules(StartSettings settings, DirectoryFacts directory, @Nullable Me
         }
         Address listed = cluster.peers().get(cluster.id());
         if (imports()) {
-            return new StartPlan.Listen(LISTENING_MILLIS, new StartPlan.Import(cluster.id(), listed == null ? settings.listenUrl() : listed.url()));
+            return new StartPlan.Listen(LISTENING_MILLIS,
+                    new StartPlan.Import(cluster.id(), listed == null ? settings.listenUrl() : listed.url()));
         }
         if (settings.foundsCopy()) {
             throw new UsageException("--follow: an interrupted start has left files in " + settings.dir() + "; before the import, run: "

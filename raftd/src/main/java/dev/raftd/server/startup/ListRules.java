@@ -85,7 +85,9 @@ public record ListRules(long clusterId, List<String> others, Map<String, Members
     /// Why a member that is told to join must not run a cluster that has never had a leader; null if it may.
     @Nullable
     String objectionToContinuing() {
-        return foreign().size() < answers.size() ? null : foreign().stream().filter(this::isEstablished).findFirst().map(this::describe).orElse(null);
+        return foreign().size() < answers.size()
+                ? null
+                : foreign().stream().filter(this::isEstablished).findFirst().map(this::describe).orElse(null);
     }
 
     /// A client URL is stored only through a leader.

@@ -43,8 +43,10 @@ record OpenDataRules(StartSettings settings, @Nullable MemberAnswers answers) {
             }
             String objection = answers.comparedWith(log.clusterId()).objectionToContinuing();
             if (objection != null) {
-                throw RecoveryException.otherMembers(settings.dir() + " holds a cluster that this member has founded, and that has never had a "
-                        + "leader, but " + objection + "; to join that cluster, start the member again after: " + settings.setAsideCommand());
+                throw RecoveryException
+                        .otherMembers(settings.dir() + " holds a cluster that this member has founded, and that has never had a "
+                                + "leader, but " + objection + "; to join that cluster, start the member again after: "
+                                + settings.setAsideCommand());
             }
         }
         if (log.lastIndex() > 0 || !log.state().isEmpty()) {

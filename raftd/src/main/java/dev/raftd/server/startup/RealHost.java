@@ -249,6 +249,7 @@ public final class RealHost implements StartHost {
     }
 
     public ProcessExit exitOf(ClusterConfig cluster) {
-        return new ProcessExit(cluster.id(), dir, config.process().removedStatus(), Stream.concat(cluster.otherPeerUrls().stream(), witnesses.stream()).distinct().toList(), dialer);
+        return new ProcessExit(cluster.id(), dir, config.process().removedStatus(),
+                Stream.concat(cluster.otherPeerUrls().stream(), witnesses.stream()).distinct().toList(), dialer);
     }
 }

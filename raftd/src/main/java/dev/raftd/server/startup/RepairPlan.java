@@ -39,12 +39,11 @@ record RepairPlan(String name, String peerUrl, List<String> others, String token
     }
 
     /// The settings with which an operator would start the admitted member.
-    ///
-    /// @param lastRun identifies a repaired member after a move, because its id stems from its former URL
-    ClusterConfig admitted(ClusterConfig given, StartPlan.Admit admit, @Nullable String leaderUrl, AddressFiles.@Nullable Note lastRun) throws UsageException {
+    ClusterConfig admitted(ClusterConfig given, StartPlan.Admit admit, @Nullable String leaderUrl, AddressFiles.@Nullable Note lastRun)
+            throws UsageException {
         long id = admit.id();
         if (admit.kind() == StartPlan.Admit.Kind.CONTINUE && given.named() == null && id != given.id() && id != founderId
-                && !RepairIds.isFor(peerUrl, id) && (lastRun == null || !lastRun.key().equals(given.launch().key()))) {
+                && !isRepairedId(id, given, lastRun)) {
             // the start then reports that the directory belongs to another member
             return given;
         }
@@ -57,6 +56,16 @@ record RepairPlan(String name, String peerUrl, List<String> others, String token
             join.add(Address.parse("peer URL", url));
         }
         return given.withMember(id, Collections.emptySortedMap(), join);
+    }
+
+    /// Whether self-repair gave this id to the member with these settings. The id stems from a peer URL, which may have changed since.
+    static boolean isRepairedId(long id, ClusterConfig given, AddressFiles.@Nullable Note lastRun) {
+        if (given.repair() == null) {
+            return false;
+        }
+        return lastRun == null || lastRun.key().equals(Long.toString(id))
+                ? RepairIds.isFor(given.repair().peerUrl().url(), id)
+                : lastRun.key().equals(given.launch().key());
     }
 
     /// The peer URL of the founder that imports the source.

@@ -56,7 +56,8 @@ public record StartFacts(StartSettings settings, Progress progress, Stage stage,
 
     /// @param rollback          describes a stored verdict that the directory was rolled back; null for none
     /// @param acknowledgedIndex the last entry that the leader knows this member to have; 0 without self-repair
-    record OpenLog(long clusterId, long lastIndex, HardState state, @Nullable String rollback, long acknowledgedIndex, boolean isRestored) implements Stage {}
+    record OpenLog(long clusterId, long lastIndex, HardState state, @Nullable String rollback, long acknowledgedIndex,
+            boolean isRestored) implements Stage {}
 
     /// @param wasAlwaysAlone false if no other member is listed, and for restored data, because etcd's does not tell its former members
     record LoadedStore(long clusterId, boolean isCopy, long lastIndex, boolean wasAlwaysAlone) implements Stage {}

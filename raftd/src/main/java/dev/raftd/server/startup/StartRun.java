@@ -111,7 +111,8 @@ public final class StartRun {
                 }
             }
             case StartPlan.Listen question -> planFor(new StartFacts.Called(question, host.listen(question.millis())));
-            case StartPlan.MarkDuplicate(String evidence) -> new StartPlan.Refuse(new AddressFiles(host.directory()).markDuplicate(evidence));
+            case StartPlan.MarkDuplicate(String evidence) ->
+                new StartPlan.Refuse(new AddressFiles(host.directory()).markDuplicate(evidence));
             case StartPlan.DiscardImport _ -> {
                 DataDirRewrite.discardUnfinished(host.directory());
                 yield readDirectory();

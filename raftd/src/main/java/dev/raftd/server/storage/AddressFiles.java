@@ -38,7 +38,6 @@ public record AddressFiles(Disk root) {
                 : null;
     }
 
-    
     public void write(Note note) {
         store(ADDRESS, "key " + note.key + "\nstored " + note.storedUrl + "\nactual " + note.actualUrl + "\ndirect "
                 + note.wasDirect + "\npeers " + note.hasPeers);
@@ -52,7 +51,7 @@ public record AddressFiles(Disk root) {
     public @Nullable List<String> confirmedMove() {
         try {
             String text = DataDir.readNote(root, MOVE);
-        return text == null ? null : text.lines().toList();
+            return text == null ? null : text.lines().toList();
         } catch (StorageException e) {
             // the operator has run the command as root
             if (e.code() == StorageException.StorageFault.NOT_WRITABLE && DataDir.hasFile(root, MOVE)) {

@@ -395,7 +395,7 @@ public final class DataDir implements AutoCloseable {
     ///
     /// @throws StorageException NO_SPACE, IO
     public void writeNote(String name, String text) {
-        
+
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         String temporary = name + SegmentFormat.TEMPORARY_SUFFIX;
         try {

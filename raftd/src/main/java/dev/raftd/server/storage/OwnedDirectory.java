@@ -54,7 +54,9 @@ public final class OwnedDirectory {
 
     private void remember(Disk directory, String name) throws IOException {
         boolean isSnapshot = name.endsWith(SnapshotFormat.SUFFIX);
-        Object key = isSnapshot || OPEN_IN_ROOT.contains(name) || name.endsWith(SegmentFormat.SEGMENT_SUFFIX) ? directory.fileKey(name) : null;
+        Object key = isSnapshot || OPEN_IN_ROOT.contains(name) || name.endsWith(SegmentFormat.SEGMENT_SUFFIX)
+                ? directory.fileKey(name)
+                : null;
         if (key != null) {
             (isSnapshot ? snapshots : openFiles).put(directory.path(name), new PinnedFile(directory, name, key));
         }

@@ -220,7 +220,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         String requested = BrowserCheck.host(request.headers().get(HttpHeaderNames.HOST, ""));
         return requested != null && BrowserCheck.isKnownHost(requested, ctx.channel().localAddress(),
                 host -> NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)
-                        || host.equalsIgnoreCase(server.config().listenHost()) || Stream.concat(Stream.of(announcedUrl()), server.peers().get().urls().values().stream())
+                        || host.equalsIgnoreCase(server.config().listenHost())
+                        || Stream.concat(Stream.of(announcedUrl()), server.peers().get().urls().values().stream())
                                 .map(PeerUrl::parse).anyMatch(url -> url != null && url.host().equals(host)));
     }
 
@@ -242,9 +243,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             server.member().view().duplicateSeen(from, "on " + hostOf(ctx) + ", " + notice.message().replaceFirst("(?s); .*", ""));
         } else {
             server.senders().notices().received(from, notice);
-        if (notice.status() != null) {
-            server.member().receiver().exitAnnounced(from);
-        }
+            if (notice.status() != null) {
+                server.member().receiver().exitAnnounced(from);
+            }
         }
         respond(ctx, HttpResponseStatus.OK, "application/json", Unpooled.EMPTY_BUFFER);
     }
@@ -342,8 +343,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         runBlocking(ctx, () -> server.senders().addresses().admit(rules), verdict -> {
             switch (verdict) {
                 case AT_STORED_URL, AT_ANNOUNCED_URL -> next.run();
-                case UNDECIDED -> refuse(ctx, PeerRejection.UNAVAILABLE, "another process may still be " + member + " at " + rules.urls().current());
-                case DUPLICATE -> refuse(ctx, PeerRejection.DUPLICATE_MEMBER, "another process is " + member + " at " + rules.urls().current());
+                case UNDECIDED ->
+                    refuse(ctx, PeerRejection.UNAVAILABLE, "another process may still be " + member + " at " + rules.urls().current());
+                case DUPLICATE ->
+                    refuse(ctx, PeerRejection.DUPLICATE_MEMBER, "another process is " + member + " at " + rules.urls().current());
             }
         }, _ -> {});
     }

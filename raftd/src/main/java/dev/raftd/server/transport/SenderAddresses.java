@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param directory guarded by itself
 /// @param changed   called with that lock after the URL of a peer has changed
-record SenderAddresses(TransportConfig config, PeerDialer dialer, PeerDirectory directory, Runnable changed) implements AddressKeeper.Network {
+record SenderAddresses(TransportConfig config, PeerDialer dialer, PeerDirectory directory,
+        Runnable changed) implements AddressKeeper.Network {
     private static final Logger LOG = LoggerFactory.getLogger(SenderAddresses.class);
     private static final int REQUEST_MILLIS = 2_000;
 

@@ -1,0 +1,56 @@
+package dev.raftd.server.incarnation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.server.incarnation.Occupant.Presence;
+import dev.raftd.server.incarnation.Occupant.Standing;
+import dev.raftd.server.incarnation.SenderRules.Verdict;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The receiver knows start 1 of member 2 at `old`, and start 2 connects.
+final class SenderRulesTest {
+    private static final Occupant CLOSED = Occupant.none(Presence.NO_MEMBER);
+    private static final Occupant SILENT = Occupant.none(Presence.UNREACHABLE);
+    private static final Occupant PAUSED = Occupant.none(Presence.HANGS);
+
+    private static Occupant process(long startId, Standing standing) {
+        return new Occupant(Presence.MEMBER, "c", 2, startId, standing);
+    }
+
+    private static Verdict verdict(String announced, Occupant atOld, Occupant atNew) {
+        return new SenderRules("c", 2, new Incarnation(7, 2, 2), new Incarnation(7, 1, 1), true, new SenderRules.Urls("old", "old", announced))
+                .verdict(Map.of("old", atOld, "new", atNew));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "old", "new"})
+    void noSenderDisplacesAProcessThatAnswersOrIsPaused(String announced) {
+        assertThat(verdict(announced, process(1, Standing.AT_STORED_URL), process(2, Standing.MOVED))).isEqualTo(Verdict.DUPLICATE);
+        assertThat(verdict(announced, PAUSED, process(2, Standing.MOVED))).isEqualTo(Verdict.UNDECIDED);
+    }
+
+    @Test
+    void aRestartIsAcceptedBeforeItsPortOpensAndBehindAProxy() {
+        assertThat(verdict("old", CLOSED, CLOSED)).isEqualTo(Verdict.AT_STORED_URL);
+        assertThat(verdict("new", process(2, Standing.UNCHECKED), CLOSED)).isEqualTo(Verdict.AT_STORED_URL);
+    }
+
+    @Test
+    void anEarlierReleaseMayRestartButIsNotDisplaced() {
+        assertThat(verdict("", process(0, Standing.AT_STORED_URL), CLOSED)).isEqualTo(Verdict.AT_STORED_URL);
+        assertThat(verdict("new", process(0, Standing.AT_STORED_URL), CLOSED)).isEqualTo(Verdict.UNDECIDED);
+        assertThat(verdict("new", process(0, Standing.AT_STORED_URL), process(2, Standing.MOVED))).isEqualTo(Verdict.DUPLICATE);
+    }
+
+    @Test
+    void aMoveFromASilentAddressNeedsTheLogOrAnOperator() {
+        assertThat(verdict("new", CLOSED, process(2, Standing.UNCHECKED))).isEqualTo(Verdict.UNDECIDED);
+        assertThat(verdict("new", CLOSED, process(2, Standing.MOVED))).isEqualTo(Verdict.AT_ANNOUNCED_URL);
+        assertThat(verdict("new", SILENT, process(2, Standing.MOVED))).isEqualTo(Verdict.UNDECIDED);
+        assertThat(verdict("new", SILENT, process(2, Standing.CONFIRMED))).isEqualTo(Verdict.AT_ANNOUNCED_URL);
+        assertThat(verdict("new", SILENT, process(2, Standing.AT_STORED_URL))).isEqualTo(Verdict.AT_ANNOUNCED_URL);
+    }
+}

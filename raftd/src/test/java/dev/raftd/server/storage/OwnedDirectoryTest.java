@@ -1,0 +1,57 @@
+package dev.raftd.server.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class OwnedDirectoryTest {
+    @TempDir
+    Path dir;
+
+    private OwnedDirectory pinned() throws Exception {
+        // the links keep the files in existence, as a member's descriptors do
+        shell("mkdir -p d/wal d/snap; cd d; touch LOCK peers identity incarnation wal/1.wal snap/1.snap snap/2.snap; cp -al . ../open");
+        OwnedDirectory owned = new OwnedDirectory(RealDisk.open(dir.resolve("d")));
+        owned.pin();
+        return owned;
+    }
+
+    private void shell(String script) throws Exception {
+        assertThat(new ProcessBuilder("sh", "-ec", script).directory(dir.toFile()).start().waitFor()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rm -r d", "rm -r d/*", "mv d e; cp -a e d", "rm -r d; touch d", "rm -r d/wal", "mv d/wal w; cp -a w d/wal",
+            "rm d/snap/*", "rm d/identity", "rm d/LOCK", "echo other > d/incarnation"})
+    void aLossIsFoundAndEndsAllWriting(String mistake) throws Exception {
+        OwnedDirectory owned = pinned();
+        shell(mistake);
+        assertThat(owned.findLoss()).contains(dir.resolve("d").toString());
+        assertThatThrownBy(() -> owned.disk().open("exit", Disk.OpenMode.CREATE)).hasMessageContaining("lost its data directory");
+    }
+
+    @Test
+    void anotherDirectoryGetsNoFileBeforeTheNextCheck() throws Exception {
+        Disk wal = pinned().disk().directory("wal");
+        shell("mv d e; mkdir -p d/wal");
+        assertThatThrownBy(() -> wal.open("2.tmp", Disk.OpenMode.CREATE)).isInstanceOf(IOException.class);
+        assertThat(dir.resolve("d/wal")).isEmptyDirectory();
+    }
+
+    @Test
+    void ownChangesAndHarmlessOnesAreNoLoss() throws Exception {
+        OwnedDirectory owned = pinned();
+        shell("touch d/* d/notes; rm d/snap/1.snap; mv d e; ln -s e d");
+        owned.disk().directory("wal").rename("1.wal", "1.spare");
+        owned.disk().directory("wal").rename("1.spare", "2.wal");
+        assertThat(owned.findLoss()).isNull();
+        shell("rm d/wal/2.wal");
+        assertThat(owned.findLoss()).contains("2.wal");
+    }
+}
