@@ -80,7 +80,7 @@ final class SecondClusterIT {
         Member source = machines.found(urls.subList(0, 1)).getFirst();
         Member copy = machines.start(1, machines.data(2), urls.subList(1, 2), "--follow=" + source.clientUrl);
         machines.awaitKey(copy, "kept");
-        machines.shell("raftctl follow switch --yes -e " + copy.clientUrl);
+        machines.shell("raftctl follow switch --yes --skip-client-check -e " + copy.clientUrl);
         copy.kill();
         machines.shell("rm -r 'data 2'");
         copy.start();

@@ -155,7 +155,8 @@ public final class LifeCycleSimulation {
             world.machines.forEach(each -> each.disk().crashAt(Long.MAX_VALUE));
             scene.await("the addition of " + machine.name, () -> {
                 propose(change);
-                return !world.running().isEmpty() && world.running().stream().allMatch(member -> member.replica.view().isMember(machine.id));
+                return !world.running().isEmpty()
+                        && world.running().stream().allMatch(member -> member.replica.view().isMember(machine.id));
             });
             machine.joins = false;
             expectRefusal("wrong_cluster", machine);

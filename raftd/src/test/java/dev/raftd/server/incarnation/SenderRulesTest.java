@@ -21,7 +21,8 @@ final class SenderRulesTest {
     }
 
     private static Verdict verdict(String announced, Occupant atOld, Occupant atNew) {
-        return new SenderRules("c", 2, new Incarnation(7, 2, 2), new Incarnation(7, 1, 1), true, new SenderRules.Urls("old", "old", announced))
+        return new SenderRules("c", 2, new Incarnation(7, 2, 2), new Incarnation(7, 1, 1), true,
+                new SenderRules.Urls("old", "old", announced))
                 .verdict(Map.of("old", atOld, "new", atNew));
     }
 
