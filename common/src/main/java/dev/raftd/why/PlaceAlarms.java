@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 /// The alarms of a member whose address or directory is not the one that it had. Members, `raftctl why` and `raftd recover inspect` take
 /// their advice from here.
 public final class PlaceAlarms {
+    public static final String SECOND_CLUSTER = "second_cluster";
+
     private static final String CONFIRM = "if the move is intended, run on its machine: ";
     private static final String PEER_URLS = " --peer-urls ";
     private static final Pattern MOVED = Pattern.compile(".* has moved: its peer URL (.+) differs from the stored one, .+");
@@ -53,6 +55,12 @@ public final class PlaceAlarms {
                         + " knows it with another directory",
                 "stop it, and start it with its original directory; if that is lost, run 'raftctl members replace' against the other members, "
                         + "and before it joins them: raftd recover set-aside " + quoted(dataDir));
+    }
+
+    public static Alarm secondCluster(long member, long witness) {
+        return new Alarm(SECOND_CLUSTER, "two clusters have this one's id: " + MemberIds.member(witness) + " is no member here, and knows "
+                + MemberIds.member(member) + " with another directory",
+                "stop the clients, compare both clusters with 'raftctl export', and stop the members of the one that was founded by mistake");
     }
 
     static String quoted(String word) {

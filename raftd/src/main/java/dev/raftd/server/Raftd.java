@@ -119,9 +119,9 @@ public final class Raftd implements StartHost.Attempt {
     @Override
     public StoreState load(Bootstrap bootstrap) {
         Opened data = requireNonNull(opened);
-        MemberFiles files = MemberFiles.start(data.dir, data.recovered, new SecureRandom()::nextLong);
+        MemberFiles files = MemberFiles.start(data.dir, data.recovered, new SecureRandom()::nextLong, data.owned::isKnownLost);
         started.add(files.peerFile());
-        data.owned.pin();
+        data.owned.pin(data.recovered);
         MemberParts parts = new MemberParts(data.configs, files, data.preload, bootstrap, host, data.outputs);
         HistoryFiles history = new HistoryFiles(data.dir, parts.replica.inspection().savedRecords());
         history.restore();

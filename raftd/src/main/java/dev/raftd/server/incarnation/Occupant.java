@@ -8,9 +8,8 @@ public record Occupant(Presence presence, String clusterId, long id, long startI
         MEMBER,
         /// The port is closed, or belongs to another program.
         NO_MEMBER,
-        /// The connection was accepted, but not answered.
-        HANGS,
-        UNREACHABLE
+        /// The address is unreachable, or its process is paused.
+        SILENT
     }
 
     /// How a member's own address relates to the peer URL in its store.
@@ -20,14 +19,21 @@ public record Occupant(Presence presence, String clusterId, long id, long startI
         UNCHECKED,
         MOVED,
         /// An operator has confirmed the move, so the leader stores the new URL.
-        CONFIRMED
+        CONFIRMED,
+        /// It has lost its directory, which may be the very one that starts elsewhere.
+        WITHDRAWN
     }
 
     public static Occupant none(Presence presence) {
         return new Occupant(presence, "", 0, 0, Standing.UNCHECKED);
     }
 
+    /// Whether the answer neither shows a running member nor rules one out.
+    boolean isSilent() {
+        return presence == Presence.SILENT || standing == Standing.WITHDRAWN;
+    }
+
     public boolean is(String cluster, long member) {
-        return presence == Presence.MEMBER && clusterId.equals(cluster) && id == member;
+        return presence == Presence.MEMBER && !isSilent() && clusterId.equals(cluster) && id == member;
     }
 }

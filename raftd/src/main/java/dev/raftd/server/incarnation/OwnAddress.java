@@ -28,7 +28,7 @@ public final class OwnAddress {
     }
 
     public Standing standing(String storedUrl) {
-        return announced(storedUrl).equals(storedUrl) ? Standing.AT_STORED_URL : away;
+        return away != Standing.WITHDRAWN && announced(storedUrl).equals(storedUrl) ? Standing.AT_STORED_URL : away;
     }
 
     public boolean listensOn(String url) {
@@ -45,7 +45,7 @@ public final class OwnAddress {
         trustsListener = true;
     }
 
-    public void checked(boolean isConfirmed) {
-        away = isConfirmed ? Standing.CONFIRMED : Standing.MOVED;
+    public void checked(Standing result) {
+        away = result;
     }
 }

@@ -2,7 +2,6 @@ package dev.raftd.server.incarnation;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.raftd.server.incarnation.Occupant.Presence;
 import dev.raftd.server.incarnation.Occupant.Standing;
 import java.util.List;
 import java.util.Map;
@@ -61,10 +60,10 @@ public record SenderRules(String clusterId, long id, Incarnation sender, @Nullab
         if (stored.is(clusterId, id) && (isSender(stored) || (!isElsewhere() && !isOther.test(stored)))) {
             return Verdict.AT_STORED_URL;
         }
-        if (isSuccessor() && isKnownOpen && current.presence() == Presence.HANGS) {
-            return Verdict.UNDECIDED;
+        if (isElsewhere()) {
+            return elsewhere(announced, current);
         }
-        return isElsewhere() ? elsewhere(announced, current) : Verdict.AT_STORED_URL;
+        return isSuccessor() && isKnownOpen && current.isSilent() ? Verdict.UNDECIDED : Verdict.AT_STORED_URL;
     }
 
     /// Where the sender is answered; empty if it is refused.
@@ -81,8 +80,8 @@ public record SenderRules(String clusterId, long id, Incarnation sender, @Nullab
             return isSuccessor() ? Verdict.UNDECIDED : Verdict.AT_STORED_URL;
         }
         // behind a silent address, the member may still run; only the log or an operator can rule that out
-        boolean isSilent = current.presence() == Presence.HANGS || current.presence() == Presence.UNREACHABLE;
-        return isSuccessor() && isSilent && announced.standing() == Standing.MOVED ? Verdict.UNDECIDED : Verdict.AT_ANNOUNCED_URL;
+
+        return isSuccessor() && current.isSilent() && announced.standing() == Standing.MOVED ? Verdict.UNDECIDED : Verdict.AT_ANNOUNCED_URL;
     }
 
     private boolean isSender(Occupant occupant) {

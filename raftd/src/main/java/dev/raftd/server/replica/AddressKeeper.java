@@ -18,7 +18,6 @@ import dev.raftd.why.CauseCode;
 import dev.raftd.why.PlaceAlarms;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -38,13 +37,13 @@ import org.slf4j.LoggerFactory;
 public final class AddressKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(AddressKeeper.class);
     private static final long PERIOD_MILLIS = 500;
-    private static final long DUPLICATE_ALARM_MILLIS = 60_000;
+    private static final long SEEN_ALARM_MILLIS = 60_000;
 
     /// The questions block.
     public interface Network {
         Occupant occupant(String url);
 
-        /// The last committed entry that the member at the URL has seen this one acknowledge; 0 unless it answers and leads.
+        /// The last committed entry that the member at the URL has seen this one acknowledge; 0 unless it leads, and -1 without an answer.
         long acknowledgedIndex(String url);
 
         /// The members that are answered at another URL than their stored one.
@@ -70,7 +69,8 @@ public final class AddressKeeper {
     private final Supplier<Network> network;
     private final OwnAddress own;
     private final AddressFiles files;
-    private volatile long duplicateTick;
+    /// When a clone or a second cluster last showed itself.
+    private volatile long seenTick;
     private AddressFiles.@Nullable Note note;
 
     /// Does not call the replica, which may still be under construction.
@@ -93,34 +93,42 @@ public final class AddressKeeper {
     }
 
     private void run() {
-        if ((replica.processor.tick() - duplicateTick) * replica.config.timing().tickMillis() > DUPLICATE_ALARM_MILLIS) {
+        if ((replica.processor.tick() - seenTick) * replica.config.timing().tickMillis() > SEEN_ALARM_MILLIS) {
             alarms().clear(CauseCode.DUPLICATE_MEMBER.toString());
+            alarms().clear(PlaceAlarms.SECOND_CLUSTER);
         }
         SortedMap<Long, String> others = new TreeMap<>();
         replica.view().store().members().forEach((id, member) -> others.put(id, member.peerUrl()));
         String stored = others.remove(self());
-        if (stored == null || !replica.recovered().isDone() || replica.writer.isAbandoned()) {
+        if (replica.writer.isAbandoned()) {
+            own.checked(Standing.WITHDRAWN);
+            return;
+        }
+        if (stored == null || !replica.recovered().isDone()) {
             return;
         }
         boolean wasDirect = own.listensOn(stored) || (note != null && note.wasDirect() && note.storedUrl().equals(stored));
         AddressFiles.Note now = new AddressFiles.Note(place.key, stored, actualUrl(stored, wasDirect, others), wasDirect,
                 !others.isEmpty());
+        boolean isNews = !now.equals(note);
+        save(now);
         if (now.hasMoved()) {
-            moved(now, others);
+            moved(now, isNews, others);
         } else {
             alarms().clear(CauseCode.MEMBER_MOVED.toString());
             avoidLeading(false);
-            files.endMove();
+            if (files.endMove()) {
+                LOG.info("the confirmed move ends, because the settings agree with the stored peer URL, {}", stored);
+            }
         }
         if (replica.view().leads()) {
             network.get().detours().forEach(this::storeIfConfirmed);
         }
-        save(now);
     }
 
     private String actualUrl(String stored, boolean wasDirect, Map<Long, String> others) {
-        if (wasDirect && !own.listensOn(stored) && own.announced(stored).equals(stored) && replica.leader() == 0
-                && others.entrySet().stream().noneMatch(other -> isAt(other.getKey(), other.getValue()))) {
+        if (wasDirect && !own.listensOn(stored) && own.announced(stored).equals(stored) && (files.confirmedMove() != null
+                || (replica.leader() == 0 && others.entrySet().stream().noneMatch(other -> isAt(other.getKey(), other.getValue()))))) {
             own.trustListener();
         }
         if (!own.announced(stored).equals(stored) && network.get().occupant(stored).startId() == place.startId) {
@@ -129,22 +137,17 @@ public final class AddressKeeper {
         return own.announced(stored);
     }
 
-    private void moved(AddressFiles.Note now, Map<Long, String> others) {
+    private void moved(AddressFiles.Note now, boolean isNews, Map<Long, String> others) {
         Alarm alarm = PlaceAlarms.moved(self(), now.storedUrl(), now.actualUrl(), files.root().path(""));
-        boolean isFirstRound = own.standing(now.storedUrl()) == Standing.UNCHECKED;
-        long acknowledged = isFirstRound ? others.values().stream().mapToLong(network.get()::acknowledgedIndex).max().orElse(0) : 0;
-        if (acknowledged > log.lastIndex()) {
-            haltAsDuplicate(MemberIds.member(self()) + " has acknowledged entry " + acknowledged + " at " + now.storedUrl()
-                    + ", but this log ends at " + log.lastIndex());
-            return;
-        }
         if (now.hasPeers()) {
             alarms().raise(alarm);
-        } else if (isFirstRound) {
+        } else if (isNews) {
             LOG.warn("{}; before you add members, {}", alarm.detail(), alarm.next());
         }
         List<String> confirmedUrls = files.confirmedMove();
-        own.checked(confirmedUrls != null);
+        if (own.standing(now.storedUrl()) != Standing.CONFIRMED) {
+            own.checked(checkLog(now, others, confirmedUrls != null));
+        }
         // followers forward requests to the leader's stored URL
         avoidLeading(confirmedUrls == null && now.hasPeers());
         if (confirmedUrls != null && replica.view().leads()) {
@@ -153,6 +156,20 @@ public final class AddressKeeper {
         if (confirmedUrls != null) {
             Stream.concat(confirmedUrls.stream(), place.listedUrls.stream()).distinct().forEach(url -> lookForPeer(url, others));
         }
+    }
+
+    /// A copy of the directory looks like a move while the member is down, but the leader may know that it lacks entries.
+    private Standing checkLog(AddressFiles.Note now, Map<Long, String> others, boolean isConfirmed) {
+        long acknowledged = others.values().stream().mapToLong(network.get()::acknowledgedIndex).max().orElse(0);
+        if (acknowledged > log.lastIndex()) {
+            haltAsDuplicate(MemberIds.member(self()) + " has acknowledged entry " + acknowledged + " at " + now.storedUrl()
+                    + ", but this log ends at " + log.lastIndex());
+            return Standing.UNCHECKED;
+        }
+        if (isConfirmed) {
+            return Standing.CONFIRMED;
+        }
+        return acknowledged < 0 ? own.standing(now.storedUrl()) : Standing.MOVED;
     }
 
     private void lookForPeer(String url, Map<Long, String> others) {
@@ -206,17 +223,24 @@ public final class AddressKeeper {
 
     /// A second process of a member was refused.
     public void duplicateSeen(long member, String detail) {
-        duplicateTick = replica.processor.tick();
+        seenTick = replica.processor.tick();
         alarms().raise(PlaceAlarms.duplicate(member, detail));
     }
 
-    /// A sender knows this member with another directory. A member with peers hears that from them; one without has founded the sender's
-    /// cluster again while nobody could reach it.
+    /// A sender knows this member with another directory. If it never was a member here, the cluster was founded twice. Only a single
+    /// member then stops serving, because a stray of an earlier installation must not stop a majority.
     public void knownWithOtherDirectory(long sender) {
         StoreState store = replica.view().store();
-        if (store.members().keySet().equals(Set.of(self())) && store.membership().removed().isEmpty() && replica.recovered().isDone()) {
+        if (!store.members().containsKey(self()) || store.members().containsKey(sender) || store.wasRemoved(sender)
+                || !replica.recovered().isDone()) {
+            return;
+        }
+        if (store.members().size() == 1) {
             alarms().raise(PlaceAlarms.foundedTwice(self(), sender, files.root().path("")));
             replica.foundedTwice();
+        } else {
+            seenTick = replica.processor.tick();
+            alarms().raise(PlaceAlarms.secondCluster(self(), sender));
         }
     }
 

@@ -25,7 +25,7 @@ final class PlaceFaults {
         this.scene = scene;
         this.random = random;
         world.checksPlaces = true;
-        world.unusedAddresses = random.pick(List.of(Presence.NO_MEMBER, Presence.UNREACHABLE));
+        world.unusedAddresses = random.pick(List.of(Presence.NO_MEMBER, Presence.SILENT));
     }
 
     /// Machines restart at new addresses, or at each other's.

@@ -85,13 +85,13 @@ final class RepairMember implements Transport {
         id = dir.identity().memberId();
         clusterId = dir.identity().clusterId();
         snapshots = new SnapshotFiles(recovered.snapshots());
-        files = MemberFiles.start(dir, recovered, world.random::nextLong);
+        files = MemberFiles.start(dir, recovered, world.random::nextLong, owned::isKnownLost);
         known = files.knownPeers();
         addresses = new SimAddresses(world, machine, id, new PeerDirectory(id, this::isRemoved));
         directory = owned;
         watch = new DirectoryWatch(owned, this::replica, this::fail);
         if (world.checksPlaces) {
-            owned.pin();
+            owned.pin(recovered);
         }
         StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(id, machine.name, Identity.hex(clusterId), "sim",
                 new StatusResponse.Urls(machine.url, "http://client-" + machine.name), "memory");

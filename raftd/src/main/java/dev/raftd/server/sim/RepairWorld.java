@@ -239,7 +239,7 @@ final class RepairWorld {
     Occupant occupant(RepairMachine asker, String url) {
         RepairMachine machine = at(url);
         if (machine == null || !isConnected(asker, machine)) {
-            return Occupant.none(machine == null ? unusedAddresses : Occupant.Presence.UNREACHABLE);
+            return Occupant.none(machine == null ? unusedAddresses : Occupant.Presence.SILENT);
         }
         RepairMember member = machine.member();
         return member == null ? Occupant.none(Occupant.Presence.NO_MEMBER) : member.asOccupant();

@@ -24,7 +24,7 @@ record SimAddresses(RepairWorld world, RepairMachine machine, long id, PeerDirec
 
     @Override
     public long acknowledgedIndex(String url) {
-        long[] index = {0};
+        long[] index = {-1};
         RepairMachine other = world.at(url);
         if (other != null && world.isConnected(machine, other) && other.member() instanceof RepairMember member) {
             other.run(() -> member.state(id, state -> index[0] = state.acknowledgedIndex()));

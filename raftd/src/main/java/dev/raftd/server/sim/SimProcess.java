@@ -134,7 +134,7 @@ final class SimProcess {
         DataDir dir = DataDir.open(disk, new Identity(id(), CLUSTER));
         Recovery.Recovered recovered = Recovery.open(dir, world.parameters.disk().log());
         recovery = recovered;
-        knownPeers = MemberFiles.start(dir, recovered, random.fork("names")::nextLong).knownPeers();
+        knownPeers = MemberFiles.start(dir, recovered, random.fork("names")::nextLong, () -> false).knownPeers();
         world.rules.recovered(this);
         String url = url(id());
         StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(id(), "member-" + id(), Identity.hex(CLUSTER), "sim",

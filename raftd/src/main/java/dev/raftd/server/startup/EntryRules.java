@@ -15,14 +15,16 @@ import dev.raftd.server.startup.StartFacts.Progress;
 import dev.raftd.server.storage.AddressFiles;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.transport.CallingMember;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The stage of [StartPlan#of] that decides to which cluster the member belongs. A missing directory is created only afterwards.
 record EntryRules(StartSettings settings, DirectoryFacts directory, @Nullable MemberAnswers answers) {
-    /// Members retry a closed port every 100 ms. Each new cluster of one member starts this much later.
+    /// Members retry a closed port every 100 ms. Each new local cluster of one member starts this much later.
     private static final long BRIEF_LISTENING_MILLIS = 250;
-    /// Members of 0.4.0, and those behind a proxy, retry every second.
+    /// Members retry a machine that was down, or a name that was unknown, every second.
     static final long LISTENING_MILLIS = 2_000;
+    private static final Pattern LOCAL_URL = Pattern.compile("unixs?:.*|https?://(localhost|127[.\\d]+|\\[::1]):\\d+");
 
     StartPlan enter(Progress progress) throws UsageException, UnavailableException, RemovedException, LostDataException {
         StartPlan plan = entry(progress);
@@ -137,6 +139,8 @@ record EntryRules(StartSettings settings, DirectoryFacts directory, @Nullable Me
         }
         StartPlan found = new StartPlan.Found(new Identity(settings.id(), list.clusterId()));
         // self-repair has listened already
-        return list.others().isEmpty() && settings.cluster().repair() == null ? new StartPlan.Listen(BRIEF_LISTENING_MILLIS, found) : found;
+        return list.others().isEmpty() && settings.cluster().repair() == null
+                ? new StartPlan.Listen(LOCAL_URL.matcher(ownUrl).matches() ? BRIEF_LISTENING_MILLIS : LISTENING_MILLIS, found)
+                : found;
     }
 }

@@ -7,16 +7,23 @@ import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.SmallFile;
 import dev.raftd.server.storage.StartRecord;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /// The contents of an open data directory.
 public record MemberFiles(Recovery.Recovered recovered, SmallFile peerFile, KnownPeers knownPeers) {
     /// Counts this start durably, and reads what the member knows about the others.
-    public static MemberFiles start(DataDir dir, Recovery.Recovered recovered, LongSupplier random) {
+    ///
+    /// @param isLost whether the directory is lost; its open files then stay as they are
+    public static MemberFiles start(DataDir dir, Recovery.Recovered recovered, LongSupplier random, BooleanSupplier isLost) {
         StartRecord start = dir.start(random.getAsLong(), random.getAsLong());
         IncarnationHistory history = new IncarnationHistory(new Incarnation(start.directoryId(), start.startCount(), start.startId()),
                 start.previous());
         SmallFile peerFile = dir.peers(KnownPeers.BYTES_MAX);
-        return new MemberFiles(recovered, peerFile, new KnownPeers(history, peerFile.content(), peerFile::replace));
+        return new MemberFiles(recovered, peerFile, new KnownPeers(history, peerFile.content(), known -> {
+            if (!isLost.getAsBoolean()) {
+                peerFile.replace(known);
+            }
+        }));
     }
 }

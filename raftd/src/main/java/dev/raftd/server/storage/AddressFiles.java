@@ -61,13 +61,15 @@ public record AddressFiles(Disk root) {
         }
     }
 
-    /// Withdraws the confirmation, so that it cannot apply to a later copy of the directory.
-    public void endMove() {
+    /// Withdraws the confirmation, so that it cannot apply to a later copy of the directory. Returns whether there was one.
+    public boolean endMove() {
         try {
-            if (root.fileKey(MOVE) != null) {
-                root.delete(MOVE);
-                root.sync();
+            if (root.fileKey(MOVE) == null) {
+                return false;
             }
+            root.delete(MOVE);
+            root.sync();
+            return true;
         } catch (IOException e) {
             throw StorageException.of(e, "cannot delete " + root.path(MOVE));
         }

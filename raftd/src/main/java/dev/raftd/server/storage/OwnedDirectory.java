@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Notices that the data directory of a running member was deleted, moved or replaced, and then refuses every access by name. Open files
@@ -20,6 +21,8 @@ public final class OwnedDirectory {
     /// Null until [#pin].
     private volatile @Nullable String incarnation;
     private volatile @Nullable String loss;
+    private @Nullable Object rootKey;
+    private @Nullable LogSample endOfLog;
 
     private record PinnedFile(Disk directory, String name, Object key) {}
 
@@ -33,8 +36,14 @@ public final class OwnedDirectory {
     }
 
     /// Remembers the member's files. Call it once the start is counted, and before the member's threads run.
-    public void pin() {
+    public void pin(Recovery.Recovered files) {
+        pin(files.scrub()::durableEnd);
+    }
+
+    void pin(Supplier<LogPosition> end) {
         try {
+            rootKey = root.fileKey("");
+            endOfLog = new LogSample(root.directory(DataDir.WAL), end);
             for (Disk directory : List.of(root, root.directory(DataDir.WAL), root.directory(DataDir.SNAPSHOTS))) {
                 for (Disk.FileSize file : directory.list()) {
                     if (!directory.equals(root) || OPEN_IN_ROOT.contains(file.name())) {
@@ -67,6 +76,10 @@ public final class OwnedDirectory {
         snapshots.remove(path);
     }
 
+    public boolean isKnownLost() {
+        return loss != null;
+    }
+
     /// Looks at the directory, and returns what has happened to it; null if no loss shows. A loss is final.
     public @Nullable String findLoss() {
         try {
@@ -81,13 +94,17 @@ public final class OwnedDirectory {
     }
 
     private @Nullable String compare() throws IOException {
+        // first, because this member may have no permission to look into another directory
+        if (!Objects.equals(rootKey, root.fileKey(""))) {
+            return root.path("") + " was deleted, moved or replaced";
+        }
         for (String path : openFiles.keySet()) {
             if (isGone(path)) {
-                boolean isWhole = isGone(root.path(DataDir.LOCK)) && isGone(root.path(DataDir.PEERS));
-                return (isWhole ? root.path("") : path) + " was deleted, moved or replaced";
+                return path + " was deleted, moved or replaced";
             }
         }
-        if (root.fileKey(DataDir.IDENTITY) == null || !readIncarnation().equals(incarnation)) {
+        if (root.fileKey(DataDir.IDENTITY) == null || !readIncarnation().equals(incarnation)
+                || Objects.requireNonNull(endOfLog).isOverwritten()) {
             return "the files in " + root.path("") + " were deleted or overwritten";
         }
         // one missing snapshot is no loss, because a start can use the other

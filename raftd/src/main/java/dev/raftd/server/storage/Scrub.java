@@ -92,6 +92,10 @@ public final class Scrub {
         inPass = true;
     }
 
+    LogPosition durableEnd() {
+        return durable.get();
+    }
+
     public ScrubProgress progress() {
         long snapshotBytes = store.list().stream().mapToLong(SnapshotStore.Info::sizeBytes).sum();
         return new ScrubProgress(bytesPerSecond, passBytes, log.durableBytes(durable.get()) + snapshotBytes, readBytes, passes);

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 public final class OccupantProbe {
     /// In the response with the list of members: the start id, and the [Standing].
     static final String HEADER = "Raftd-Process";
-    private static final Pattern PROCESS = Pattern.compile("([0-9a-f]{1,16}) (AT_STORED_URL|UNCHECKED|MOVED|CONFIRMED)");
+    private static final Pattern PROCESS = Pattern.compile("([0-9a-f]{1,16}) (AT_STORED_URL|UNCHECKED|MOVED|CONFIRMED|WITHDRAWN)");
     private static final ObjectReader MEMBERS = ApiJson.lenient().readerFor(MembersResponse.class);
     /// Three probes must fit into the time for a handshake.
     private static final Duration TIMEOUT = Duration.ofMillis(1_500);
@@ -39,10 +39,10 @@ public final class OccupantProbe {
         }
         try {
             Occupant found = FanOut.ask(List.of(url), TIMEOUT, _ -> request(dialer, url)).getFirst().value();
-            return found == null ? Occupant.none(Presence.HANGS) : found;
+            return found == null ? Occupant.none(Presence.SILENT) : found;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Occupant.none(Presence.UNREACHABLE);
+            return Occupant.none(Presence.SILENT);
         }
     }
 
@@ -53,9 +53,9 @@ public final class OccupantProbe {
             exchange.send("GET", PeerPaths.CLUSTER, EmptyHttpHeaders.INSTANCE, TIMEOUT.toMillis());
             return parse(exchange.response(TIMEOUT.toMillis()));
         } catch (InterruptedIOException e) {
-            return Occupant.none(isConnected ? Presence.HANGS : Presence.UNREACHABLE);
+            return Occupant.none(Presence.SILENT);
         } catch (IOException e) {
-            return Occupant.none(isConnected || e instanceof ConnectException ? Presence.NO_MEMBER : Presence.UNREACHABLE);
+            return Occupant.none(isConnected || e instanceof ConnectException ? Presence.NO_MEMBER : Presence.SILENT);
         }
     }
 

@@ -40,9 +40,9 @@ record SenderAddresses(TransportConfig config, PeerDialer dialer, PeerDirectory 
     public long acknowledgedIndex(String url) {
         try {
             PeerState state = RepairClient.state(dialer, url, config.id(), REQUEST_MILLIS);
-            return state.clusterId() == Long.parseUnsignedLong(config.clusterId(), 16) ? state.acknowledgedIndex() : 0;
+            return state.clusterId() == Long.parseUnsignedLong(config.clusterId(), 16) ? state.acknowledgedIndex() : -1;
         } catch (IOException e) {
-            return 0;
+            return -1;
         }
     }
 

@@ -13,8 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The receiver knows start 1 of member 2 at `old`, and start 2 connects.
 final class SenderRulesTest {
     private static final Occupant CLOSED = Occupant.none(Presence.NO_MEMBER);
-    private static final Occupant SILENT = Occupant.none(Presence.UNREACHABLE);
-    private static final Occupant PAUSED = Occupant.none(Presence.HANGS);
+    private static final Occupant SILENT = Occupant.none(Presence.SILENT);
 
     private static Occupant process(long startId, Standing standing) {
         return new Occupant(Presence.MEMBER, "c", 2, startId, standing);
@@ -30,7 +29,8 @@ final class SenderRulesTest {
     @ValueSource(strings = {"", "old", "new"})
     void noSenderDisplacesAProcessThatAnswersOrIsPaused(String announced) {
         assertThat(verdict(announced, process(1, Standing.AT_STORED_URL), process(2, Standing.MOVED))).isEqualTo(Verdict.DUPLICATE);
-        assertThat(verdict(announced, PAUSED, process(2, Standing.MOVED))).isEqualTo(Verdict.UNDECIDED);
+        assertThat(verdict(announced, process(1, Standing.WITHDRAWN), process(2, Standing.MOVED))).isEqualTo(Verdict.UNDECIDED);
+        assertThat(verdict(announced, SILENT, process(2, Standing.MOVED))).isEqualTo(Verdict.UNDECIDED);
     }
 
     @Test

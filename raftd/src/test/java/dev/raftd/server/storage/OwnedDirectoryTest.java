@@ -16,9 +16,11 @@ final class OwnedDirectoryTest {
 
     private OwnedDirectory pinned() throws Exception {
         // the links keep the files in existence, as a member's descriptors do
-        shell("mkdir -p d/wal d/snap; cd d; touch LOCK peers identity incarnation wal/1.wal snap/1.snap snap/2.snap; cp -al . ../open");
+        shell("mkdir -p d/wal d/snap; cd d; touch LOCK peers identity incarnation wal/1.wal snap/1.snap snap/2.snap;"
+                + "seq 200 > wal/0000000000000003.wal; cp -al . ../open");
         OwnedDirectory owned = new OwnedDirectory(RealDisk.open(dir.resolve("d")));
-        owned.pin();
+        owned.pin(() -> new LogPosition(3, 512));
+        assertThat(owned.findLoss()).isNull();
         return owned;
     }
 
@@ -28,7 +30,7 @@ final class OwnedDirectoryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"rm -r d", "rm -r d/*", "mv d e; cp -a e d", "rm -r d; touch d", "rm -r d/wal", "mv d/wal w; cp -a w d/wal",
-            "rm d/snap/*", "rm d/identity", "rm d/LOCK", "echo other > d/incarnation"})
+            "rm d/snap/*", "rm d/identity", "rm d/LOCK", "seq 100 > d/wal/0000000000000003.wal", "echo other > d/incarnation"})
     void aLossIsFoundAndEndsAllWriting(String mistake) throws Exception {
         OwnedDirectory owned = pinned();
         shell(mistake);
