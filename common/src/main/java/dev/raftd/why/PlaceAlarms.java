@@ -19,9 +19,10 @@ public final class PlaceAlarms {
 
     private PlaceAlarms() {}
 
-    public static Alarm moved(long member, String storedUrl, String actualUrl, String dataDir) {
+    public static Alarm moved(long member, String storedUrl, String actualUrl, String dataDir, boolean isConfirmed) {
         return new Alarm(CauseCode.MEMBER_MOVED.toString(),
-                MemberIds.member(member) + " has moved: its peer URL " + actualUrl + " differs from the stored one, " + storedUrl,
+                MemberIds.member(member) + " has moved: its peer URL " + actualUrl + " differs from the stored one, " + storedUrl
+                        + (isConfirmed ? "; the move is confirmed, and waits for a leader of 0.5.0 or later that reaches the new URL" : ""),
                 "restart it at the stored URL or, " + CONFIRM + "raftd recover move " + quoted(dataDir));
     }
 

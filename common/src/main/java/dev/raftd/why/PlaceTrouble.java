@@ -49,7 +49,7 @@ public final class PlaceTrouble {
 
     private static Stream<Cause> causes(Stream<Evidence> members, CauseCode code) {
         return members.flatMap(e -> alarms(e, code).map(alarm -> new Cause(code, code == CauseCode.DUPLICATE_MEMBER ? 0 : e.id(),
-                alarm.detail(), alarm.next(),
+                alarm.detail(), code == CauseCode.MEMBER_MOVED ? code.next() : alarm.next(),
                 code == CauseCode.DIRECTORY_LOST ? List.of(MemberIds.member(e.id()) + " has applied entry " + applied(e)) : List.of(), 0)));
     }
 

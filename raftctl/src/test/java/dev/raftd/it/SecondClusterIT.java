@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Paths;
 import dev.raftd.server.process.ExitStatus;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -73,6 +74,13 @@ final class SecondClusterIT {
         machines.awaitWhy(List.of(first), "raftd recover set-aside");
         assertThat(first.get(Paths.KV + "/kept").body()).contains("state_differs");
         assertThat(first.get("/health").statusCode()).isEqualTo(503);
+
+        machines.await("the stored verdict", () -> Files.exists(machines.data(1).resolve("wal/state-differs")));
+        second.kill();
+        first.kill();
+        first.start();
+        first.awaitStartOrExit();
+        assertThat(first.put("late", "x", "late").body()).contains("state_differs");
     }
 
     @Test

@@ -145,7 +145,7 @@ final class MemberParts {
     }
 
     private HttpTransport createTransport(Replica receiver, MemberFiles files, RealHost host) {
-        addresses = new AddressKeeper(receiver, files.recovered().log(),
+        addresses = new AddressKeeper(receiver, files.recovered(),
                 host.settings().place(outputs.directory.disk(), files.knownPeers().self().current().startId()),
                 () -> transport().addresses());
         transport = new HttpTransport(configs.transport(), host.dialer, receiver, new SnapshotFiles(files.recovered().snapshots()),

@@ -97,7 +97,7 @@ final class RecoverCommand {
         for (Survivor member : survivors.stream().filter(Survivor::isUsable).toList()) {
             AddressFiles.Note note = new AddressFiles(RealDisk.openReadOnly(Path.of(member.directory()))).note();
             if (note != null && note.hasMoved() && note.hasPeers()) {
-                moves.add(PlaceAlarms.moved(member.identity().memberId(), note.storedUrl(), note.actualUrl(), member.directory()));
+                moves.add(PlaceAlarms.moved(member.identity().memberId(), note.storedUrl(), note.actualUrl(), member.directory(), false));
             }
         }
         return moves.isEmpty()

@@ -21,7 +21,7 @@ public final class OwnAddress {
 
     /// @param storedUrl empty while the member does not know it
     public String announced(String storedUrl) {
-        if (storedUrl.isEmpty() || listensOn(storedUrl) || storedUrl.equals(workingUrl)) {
+        if (storedUrl.isEmpty() || isAt(storedUrl)) {
             return storedUrl;
         }
         return Objects.requireNonNullElse(givenUrl == null || trustsListener ? listenUrl : givenUrl, storedUrl);
@@ -29,6 +29,11 @@ public final class OwnAddress {
 
     public Standing standing(String storedUrl) {
         return away != Standing.WITHDRAWN && announced(storedUrl).equals(storedUrl) ? Standing.AT_STORED_URL : away;
+    }
+
+    /// Whether the URL is known to lead to this member.
+    public boolean isAt(String url) {
+        return listensOn(url) || url.equals(workingUrl);
     }
 
     public boolean listensOn(String url) {

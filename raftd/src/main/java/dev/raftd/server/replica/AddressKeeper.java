@@ -12,7 +12,9 @@ import dev.raftd.server.inspect.Alarms;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.membership.MemberChange;
 import dev.raftd.server.storage.AddressFiles;
+import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.StorageException;
+import dev.raftd.server.storage.Verdicts;
 import dev.raftd.server.task.Task;
 import dev.raftd.why.CauseCode;
 import dev.raftd.why.PlaceAlarms;
@@ -65,18 +67,22 @@ public final class AddressKeeper {
 
     private final Replica replica;
     private final Storage log;
+    private final Verdicts verdicts;
     private final Place place;
     private final Supplier<Network> network;
     private final OwnAddress own;
     private final AddressFiles files;
     /// When a clone or a second cluster last showed itself.
     private volatile long seenTick;
+    private volatile @Nullable Alarm foundedTwice;
+    private boolean hasWarnedOfListener;
     private AddressFiles.@Nullable Note note;
 
     /// Does not call the replica, which may still be under construction.
-    public AddressKeeper(Replica replica, Storage log, Place place, Supplier<Network> network) {
+    public AddressKeeper(Replica replica, Recovery.Recovered stored, Place place, Supplier<Network> network) {
         this.replica = replica;
-        this.log = log;
+        log = stored.log();
+        verdicts = stored.verdicts();
         this.place = place;
         this.network = network;
         own = place.address;
@@ -107,6 +113,7 @@ public final class AddressKeeper {
         if (stored == null || !replica.recovered().isDone()) {
             return;
         }
+        storeVerdict();
         boolean wasDirect = own.listensOn(stored) || (note != null && note.wasDirect() && note.storedUrl().equals(stored));
         AddressFiles.Note now = new AddressFiles.Note(place.key, stored, actualUrl(stored, wasDirect, others), wasDirect,
                 !others.isEmpty());
@@ -126,25 +133,47 @@ public final class AddressKeeper {
         }
     }
 
-    private String actualUrl(String stored, boolean wasDirect, Map<Long, String> others) {
-        if (wasDirect && !own.listensOn(stored) && own.announced(stored).equals(stored) && (files.confirmedMove() != null
-                || (replica.leader() == 0 && others.entrySet().stream().noneMatch(other -> isAt(other.getKey(), other.getValue()))))) {
+    /// The witness may be down at the next start.
+    private void storeVerdict() {
+        Alarm alarm = foundedTwice;
+        if (alarm != null && !verdicts.has(Verdicts.Kind.STATE_DIFFERS)) {
+            verdicts.store(Verdicts.Kind.STATE_DIFFERS, alarm.detail());
+        }
+    }
+
+    /// The member no longer listens on its stored URL, but its list still has that.
+    private void listenerChanged(String stored, Map<Long, String> others) {
+        if (!hasWarnedOfListener) {
+            hasWarnedOfListener = true;
+            LOG.warn("the address on which this member listens differs from its stored peer URL, {}; if it has moved, put its new URL "
+                    + "into the list of members, and restart it", stored);
+        }
+        if (files.confirmedMove() != null
+                || (replica.leader() == 0 && others.entrySet().stream().noneMatch(other -> isAt(other.getKey(), other.getValue())))) {
             own.trustListener();
         }
-        if (!own.announced(stored).equals(stored) && network.get().occupant(stored).startId() == place.startId) {
-            own.reachedAt(stored);
+    }
+
+    private String actualUrl(String stored, boolean wasDirect, Map<Long, String> others) {
+        if (!own.isAt(stored) && (wasDirect || !own.announced(stored).equals(stored))) {
+            if (network.get().occupant(stored).startId() == place.startId) {
+                own.reachedAt(stored);
+            } else if (own.announced(stored).equals(stored)) {
+                listenerChanged(stored, others);
+            }
         }
         return own.announced(stored);
     }
 
     private void moved(AddressFiles.Note now, boolean isNews, Map<Long, String> others) {
-        Alarm alarm = PlaceAlarms.moved(self(), now.storedUrl(), now.actualUrl(), files.root().path(""));
+        List<String> confirmedUrls = files.confirmedMove();
+        Alarm alarm = PlaceAlarms.moved(self(), now.storedUrl(), now.actualUrl(), files.root().path(""), confirmedUrls != null);
         if (now.hasPeers()) {
             alarms().raise(alarm);
         } else if (isNews) {
             LOG.warn("{}; before you add members, {}", alarm.detail(), alarm.next());
         }
-        List<String> confirmedUrls = files.confirmedMove();
+
         if (own.standing(now.storedUrl()) != Standing.CONFIRMED) {
             own.checked(checkLog(now, others, confirmedUrls != null));
         }
@@ -236,7 +265,9 @@ public final class AddressKeeper {
             return;
         }
         if (store.members().size() == 1) {
-            alarms().raise(PlaceAlarms.foundedTwice(self(), sender, files.root().path("")));
+            Alarm alarm = PlaceAlarms.foundedTwice(self(), sender, files.root().path(""));
+            foundedTwice = alarm;
+            alarms().raise(alarm);
             replica.foundedTwice();
         } else {
             seenTick = replica.processor.tick();

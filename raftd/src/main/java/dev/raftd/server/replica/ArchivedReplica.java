@@ -173,6 +173,11 @@ public record ArchivedReplica(long clusterId, Replica replica, Recovery.Recovere
         CompletableFuture<Result<Backup>> taken = new CompletableFuture<>();
         replica.requests().backup(taken::complete);
         return switch (await(taken)) {
+            case Result.Ok<Backup>(Backup backup) when backup.file() instanceof RescueSnapshot -> {
+                // an upload reads the file more than once
+                backup.close();
+                throw new IOException("cannot take a snapshot: the member has lost its data directory");
+            }
             case Result.Ok<Backup>(Backup backup) -> new OpenSnapshot(backup.file());
             case Result.Failed<Backup>(Failure failure) -> throw new IOException("cannot take a snapshot: " + failure.detail());
         };

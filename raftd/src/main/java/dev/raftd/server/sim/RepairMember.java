@@ -110,7 +110,7 @@ final class RepairMember implements Transport {
                 listeners);
         turns = new ReplicaTurns(replica);
         traced = replica.view();
-        keeper = new AddressKeeper(replica, recovered.log(), machine.settings().place(owned.disk(), known.self().current().startId()),
+        keeper = new AddressKeeper(replica, recovered, machine.settings().place(owned.disk(), known.self().current().startId()),
                 () -> addresses);
     }
 

@@ -63,7 +63,7 @@ record RepairPlan(String name, String peerUrl, List<String> others, String token
         if (given.repair() == null) {
             return false;
         }
-        return lastRun == null || lastRun.key().equals(Long.toString(id))
+        return (lastRun == null || lastRun.key().equals(Long.toString(id)))
                 ? RepairIds.isFor(given.repair().peerUrl().url(), id)
                 : lastRun.key().equals(given.launch().key());
     }

@@ -167,7 +167,7 @@ public final class OwnedDirectory {
 
         @Override
         public @Nullable Object fileKey(String name) throws IOException {
-            return owned().fileKey(name);
+            return directory.fileKey(name);
         }
 
         @Override
