@@ -135,12 +135,14 @@ final class PlaceFaults {
     }
 
     private boolean isStored(RepairMachine machine, String url) {
-        return machine.member() instanceof RepairMember moved && world.running().stream().allMatch(member -> member.replica.membersNow()
+        RepairMember moved = machine.member();
+        return moved != null && world.running().stream().allMatch(member -> member.replica.membersNow()
                 .members().stream().anyMatch(listed -> listed.id() == moved.id && listed.peerUrl().equals(url)));
     }
 
     private static boolean hasAlarm(RepairMachine machine, CauseCode code) {
-        return machine.member() instanceof RepairMember member && member.hasAlarm(code);
+        RepairMember member = machine.member();
+        return member != null && member.hasAlarm(code);
     }
 
     private List<RepairMember> leaders() {

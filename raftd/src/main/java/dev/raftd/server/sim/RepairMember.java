@@ -136,7 +136,9 @@ final class RepairMember implements Transport {
     private void repeat(Task task, long pauseMillis) {
         machine.after(pauseMillis * RunParameters.MILLIS, () -> {
             repeat(task, task.periodMillis());
-            watched(task.run()::getAsLong);
+            watched(() -> {
+                var _ = task.run().getAsLong();
+            });
         });
     }
 

@@ -65,7 +65,7 @@ final class RepairScene {
     void awaitCommit() {
         long before = world.running().stream().mapToLong(member -> member.replica.revision()).max().orElse(0);
         await("a commit on every running member", () -> world.machines.stream().filter(machine -> machine.process != null)
-                .allMatch(machine -> machine.member() instanceof RepairMember member && member.replica.revision() > before));
+                .map(RepairMachine::member).allMatch(member -> member != null && member.replica.revision() > before));
     }
 
     void endFaults() {

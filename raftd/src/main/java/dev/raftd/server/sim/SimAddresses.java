@@ -26,8 +26,9 @@ record SimAddresses(RepairWorld world, RepairMachine machine, long id, PeerDirec
     public long acknowledgedIndex(String url) {
         long[] index = {-1};
         RepairMachine other = world.at(url);
-        if (other != null && world.isConnected(machine, other) && other.member() instanceof RepairMember member) {
-            other.run(() -> member.state(id, state -> index[0] = state.acknowledgedIndex()));
+        RepairMember member = other != null && world.isConnected(machine, other) ? other.member() : null;
+        if (member != null) {
+            member.machine.run(() -> member.state(id, state -> index[0] = state.acknowledgedIndex()));
         }
         return index[0];
     }

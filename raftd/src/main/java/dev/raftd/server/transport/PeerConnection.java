@@ -321,7 +321,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         if (!h.clusterId().equals(server.config().clusterId()) || h.to() != server.config().id()) {
             return;
         }
-        Predicate<String> isDialed = url -> PeerUrl.parse(url) instanceof PeerUrl parsed && parsed.authority().equals(host);
+        Predicate<String> isDialed = url -> Stream.ofNullable(PeerUrl.parse(url)).map(PeerUrl::authority).anyMatch(host::equals);
         String storedUrl = server.peers().get().ownUrl();
         if (isDialed.test(storedUrl) && !isDialed.test(announcedUrl())) {
             server.member().view().address().reachedAt(storedUrl);

@@ -124,7 +124,8 @@ public final class WaitingPorts implements AutoCloseable {
         if (RepairClient.memberOf(request.uri()) != 0 && !BrowserCheck.isFromBrowser(request.headers())) {
             return response(200, "application/json", RepairClient.json(state));
         }
-        if (request.uri().equals(PeerPaths.STREAM) && Handshake.of(request.headers()) instanceof Handshake h) {
+        Handshake h = request.uri().equals(PeerPaths.STREAM) ? Handshake.of(request.headers()) : null;
+        if (h != null) {
             streamNanos = System.nanoTime();
             PeerUrl url = PeerUrl.parse(h.url());
             caller.complete(new CallingMember(h.clusterId(), h.from(), url == null ? "" : url.toString(), h.to(), h.known() != null));
