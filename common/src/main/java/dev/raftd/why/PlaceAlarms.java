@@ -4,7 +4,6 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.ErrorCode;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -15,7 +14,7 @@ public final class PlaceAlarms {
 
     private static final String CONFIRM = "if the move is intended, run on its machine: ";
     private static final String PEER_URLS = " --peer-urls ";
-    private static final Pattern MOVED = Pattern.compile(".* has moved: its peer URL (.+) differs from the stored one, .+");
+    private static final String MOVED_DETAIL = ".* has moved: its peer URL (.+) differs from the stored one, .+";
 
     private PlaceAlarms() {}
 
@@ -34,7 +33,7 @@ public final class PlaceAlarms {
     }
 
     private static String actualUrl(Alarm move) {
-        return MOVED.matcher(move.detail()).replaceFirst("$1");
+        return move.detail().replaceFirst(MOVED_DETAIL, "$1");
     }
 
     public static Alarm duplicate(long member, String detail) {
