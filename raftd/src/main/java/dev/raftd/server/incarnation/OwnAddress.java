@@ -24,7 +24,9 @@ public final class OwnAddress {
         if (storedUrl.isEmpty() || isAt(storedUrl)) {
             return storedUrl;
         }
-        return Objects.requireNonNullElse(givenUrl == null || trustsListener ? listenUrl : givenUrl, storedUrl);
+        String url = Objects.requireNonNullElse(givenUrl == null || trustsListener ? listenUrl : givenUrl, storedUrl);
+        // another scheme at the same address is a matter of TLS, and no move
+        return url.replaceFirst("^\\w+", "").equals(storedUrl.replaceFirst("^\\w+", "")) ? storedUrl : url;
     }
 
     public Standing standing(String storedUrl) {

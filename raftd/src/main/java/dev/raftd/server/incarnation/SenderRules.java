@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// @param known      the member's incarnation that the receiver has stored; null for none
 /// @param isKnownOpen whether the receiver still has an open stream of that member
 public record SenderRules(String clusterId, long id, Incarnation sender, @Nullable Incarnation known, boolean isKnownOpen, Urls urls) {
+    private static final String SECURE_URL = "(?is)(https|unixs):.*";
+
     /// @param stored    in the receiver's configuration
     /// @param current   where the receiver answers the member so far
     /// @param announced empty if the sender does not tell
@@ -76,7 +78,8 @@ public record SenderRules(String clusterId, long id, Incarnation sender, @Nullab
     }
 
     private Verdict elsewhere(Occupant announced, Occupant current) {
-        if (!announced.is(clusterId, id) || announced.standing() == Standing.UNCHECKED) {
+        boolean dropsTls = urls.stored.matches(SECURE_URL) && !urls.announced.matches(SECURE_URL) && announced.standing() == Standing.MOVED;
+        if (!announced.is(clusterId, id) || announced.standing() == Standing.UNCHECKED || dropsTls) {
             return isSuccessor() ? Verdict.UNDECIDED : Verdict.AT_STORED_URL;
         }
         // behind a silent address, the member may still run; only the log or an operator can rule that out

@@ -54,4 +54,12 @@ final class SenderRulesTest {
         assertThat(verdict("new", SILENT, process(2, Standing.CONFIRMED))).isEqualTo(Verdict.AT_ANNOUNCED_URL);
         assertThat(verdict("new", SILENT, process(2, Standing.AT_STORED_URL))).isEqualTo(Verdict.AT_ANNOUNCED_URL);
     }
+
+    @Test
+    void anUnconfirmedMoveNeverEndsTheEncryption() {
+        SenderRules rules = new SenderRules("c", 2, new Incarnation(7, 2, 2), new Incarnation(7, 1, 1), false,
+                new SenderRules.Urls("https://a:1", "https://a:1", "http://b:1"));
+        assertThat(rules.verdict(Map.of("https://a:1", CLOSED, "http://b:1", process(2, Standing.MOVED)))).isEqualTo(Verdict.UNDECIDED);
+        assertThat(new OwnAddress("http://a:1", "http://a:1").announced("https://a:1")).isEqualTo("https://a:1");
+    }
 }
