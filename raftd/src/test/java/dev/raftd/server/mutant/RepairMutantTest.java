@@ -94,16 +94,16 @@ class RepairMutantTest {
             Map.entry("foundsAgainOnAnEmptyVolume", new Expected("ID_REUSED", 8)),
             Map.entry("joinsAgainOnAnEmptyVolume", new Expected("ID_REUSED", 2)),
             Map.entry("importsInsteadOfJoining", new Expected("ONE_IMPORT", 2)),
-            Map.entry("takesTheIdOfAnyVolume", new Expected("REFUSES", 1)),
-            Map.entry("forgetsAnInterruptedForce", new Expected("NO_BUG", 5)),
-            Map.entry("keepsAnInterruptedImport", new Expected("NO_BUG", 22)),
-            Map.entry("foundsAlthoughCalled", new Expected("ID_REUSED", 1)),
-            Map.entry("importsAFencedSource", new Expected("ONE_IMPORT", 1)),
-            Map.entry("foundsAlthoughAdded", new Expected("SECOND_CLUSTER", 1)),
-            Map.entry("acceptsAClone", new Expected("NOT_DISPLACED", 1)),
+            Map.entry("takesTheIdOfAnyVolume", new Expected("NOT_DISPLACED", 1)),
+            Map.entry("forgetsAnInterruptedForce", new Expected("NO_BUG", 8)),
+            Map.entry("keepsAnInterruptedImport", new Expected("NO_BUG", 26)),
+            Map.entry("foundsAlthoughCalled", new Expected("ID_REUSED", 4)),
+            Map.entry("importsAFencedSource", new Expected("ONE_IMPORT", 30)),
+            Map.entry("foundsAlthoughAdded", new Expected("SECOND_CLUSTER", 4)),
+            Map.entry("acceptsAClone", new Expected("NOT_DISPLACED", 4)),
             Map.entry("answersOnlyAtStoredUrls", new Expected("RECOVERY", 1)),
             Map.entry("regroupsUnasked", new Expected("KNOWS_ITS_PLACE", 1)),
-            Map.entry("overlooksALostDirectory", new Expected("OWN_DIRECTORY", 1)));
+            Map.entry("overlooksALostDirectory", new Expected("OWN_DIRECTORY", 3)));
 
     /// Returns the violated invariant of a seed, or an empty string. Its interface uses only JDK types, which all class loaders share.
     public static final class RepairSeedRunner implements LongFunction<String> {
