@@ -70,7 +70,7 @@ public enum ErrorCode {
     SNAPSHOT_REPLACED(503, "retry"),
     STATE_DIFFERS(503, "use another member, and replace this one"),
     DIRECTORY_LOST(503, "use another member; do not stop this one before you have run 'raftctl why', because it may have the only copy"),
-    CORRUPT_ALARM(503, "compare the members with 'etcdctl endpoint hashkv --cluster', then run 'etcdctl alarm disarm'"),
+    CORRUPT_ALARM(503, "run 'raftctl why'; if a copy has replaced this cluster, use that copy, and leave the alarm active"),
     TRANSFER_FAILED(503, "choose an up-to-date voter; 'raftctl status' shows the match index of each"),
     ARCHIVE_UNREADABLE(503, "check the archive with 'raftctl status' and 'raftctl backup verify'"),
     SOURCE_UNAVAILABLE(503,

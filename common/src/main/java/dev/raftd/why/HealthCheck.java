@@ -30,6 +30,7 @@ public record HealthCheck(Severity severity, Diagnosis diagnosis) {
             return new HealthCheck(Severity.OK, diagnosis);
         }
         boolean isOutage = survey.evidence().isEmpty() || diagnosis.causes().stream().map(Cause::code).anyMatch(OUTAGES::contains)
+                || diagnosis.causes().stream().anyMatch(RefusedWrites::stopsAllWrites)
                 || !canCommit(new ClusterState(survey));
         return new HealthCheck(isOutage ? Severity.CRITICAL : Severity.WARNING, diagnosis);
     }

@@ -234,13 +234,15 @@ final class ProcessTrouble {
             return List.of();
         }
         return e.status().alarms().stream()
-                .filter(alarm -> !alarm.code().equals(ErrorCode.NO_SPACE.toString()) && !PlaceTrouble.covers(alarm)).map(alarm -> {
-                    CauseCode code = alarm.code().equals(ErrorCode.STORE_FULL.toString()) ? CauseCode.STORE_FULL : CauseCode.ALARM;
-                    // several members can have the same alarm; if it names no member, the duplicates are merged
-                    long member = alarm.code().equals(ErrorCode.TOO_MANY_CONNECTIONS.toString()) ? e.id() : 0;
-                    return new Cause(code, member, (code == CauseCode.ALARM ? alarm.code() + ": " : "") + alarm.detail(), alarm.next(),
-                            List.of(),
-                            0);
-                }).toList();
+                .filter(alarm -> !alarm.code().equals(ErrorCode.NO_SPACE.toString()) && !PlaceTrouble.covers(alarm))
+                .map(alarm -> cause(e, alarm)).toList();
+    }
+
+    static Cause cause(Evidence e, Alarm alarm) {
+        CauseCode code = alarm.code().equals(ErrorCode.STORE_FULL.toString()) ? CauseCode.STORE_FULL : CauseCode.ALARM;
+        // several members can have the same alarm; if it names no member, the duplicates are merged
+        long member = alarm.code().equals(ErrorCode.TOO_MANY_CONNECTIONS.toString()) ? e.id() : 0;
+        return new Cause(code, member, (code == CauseCode.ALARM ? alarm.code() + ": " : "") + alarm.detail(), alarm.next(),
+                List.of(), 0);
     }
 }

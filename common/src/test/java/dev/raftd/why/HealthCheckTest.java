@@ -1,5 +1,8 @@
 package dev.raftd.why;
 
+import dev.raftd.api.ErrorCode;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Alarm;
@@ -101,5 +104,26 @@ class HealthCheckTest extends ThreeMembers {
     void membersThatAllWaitForARepairAreCritical() {
         assertThat(severity(List.of(new SilentMember(0, "http://client1", FailureKind.OTHER, "repair_waiting: no data"))))
                 .isEqualTo(Severity.CRITICAL);
+    }
+
+    @ParameterizedTest
+    @EnumSource(ErrorCode.class)
+    void noAlarmAndNoRefusalOfAnyMemberIsOk(ErrorCode code) {
+        for (EvidenceBuilder member : List.of(one, three)) {
+            member.alarms = List.of(new Alarm(code.toString(), "detail", "next"));
+            assertThat(severity()).isNotEqualTo(Severity.OK);
+            member.alarms = List.of();
+            member.notServingReason = code.toString();
+            assertThat(severity()).isNotEqualTo(Severity.OK);
+            member.notServingReason = null;
+        }
+    }
+
+    @Test
+    void aFenceIsCriticalEvenIfTheLeaderDoesNotAnswer() {
+        one.alarms = two.alarms = three.alarms = List.of(new Alarm("corrupt_alarm", "fenced", "use the copy"));
+        assertThat(newest().causes()).extracting(Cause::next).containsExactly("use the copy");
+        assertThat(severity()).isEqualTo(Severity.CRITICAL);
+        assertThat(severity(List.of(silent(1, FailureKind.UNREACHABLE)), two, three)).isEqualTo(Severity.CRITICAL);
     }
 }

@@ -1,5 +1,7 @@
 package dev.raftd.why;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import dev.raftd.api.Evidence;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.Why.WhyQuestion;
 import java.util.List;
@@ -16,7 +18,17 @@ abstract class ThreeMembers {
     }
 
     static Diagnosis why(WhyQuestion question, List<SilentMember> silent, EvidenceBuilder... members) {
-        return Why.diagnose(new ClusterEvidence(Stream.of(members).map(EvidenceBuilder::evidence).toList(), silent), question);
+        ClusterEvidence survey = new ClusterEvidence(Stream.of(members).map(EvidenceBuilder::evidence).toList(), silent);
+        if (survey.evidence().stream().anyMatch(ThreeMembers::refusesWrites)) {
+            assertThat(HealthCheck.of(survey).severity()).as("the check while a member refuses writes")
+                    .isNotEqualTo(HealthCheck.Severity.OK);
+        }
+        return Why.diagnose(survey, question);
+    }
+
+    private static boolean refusesWrites(Evidence member) {
+        return member.notServingReason() != null || member.lead() == 0 || member.writer().full() || member.status() == null
+                || !member.status().alarms().isEmpty();
     }
 
     Diagnosis newest() {

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.client;
 
+import java.util.Optional;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.raftd.api.ArchiveFrame;
 import dev.raftd.api.Bytes;
@@ -441,6 +442,18 @@ public final class Cluster {
     /// Succeeds if the member can serve a linearizable read. Needs no permission.
     public void checkHealth() throws RequestException {
         send(ApiRequest.read(Paths.HEALTH, Void.class));
+    }
+
+    /// The body of `/health`, also with status 503.
+    record HealthBody(String health, String reason) {}
+
+    /// Why a member fails `/health`; empty if it passes.
+    public Optional<String> healthFault(Endpoint member) {
+        Attempt<HealthBody> attempt = transport.attempt(member, ApiRequest.read(Paths.HEALTH, HealthBody.class), timeout);
+        if (attempt instanceof Attempt.Answered<HealthBody>(HealthBody body)) {
+            return body.health().equals("true") ? Optional.empty() : Optional.of(body.reason());
+        }
+        return Optional.of("no valid answer in time");
     }
 
     /// Lets one member send its clients elsewhere for a while.

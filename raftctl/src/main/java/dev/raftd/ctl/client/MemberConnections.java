@@ -195,7 +195,8 @@ public final class MemberConnections implements AutoCloseable {
         call.timeout().timeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
         register(call, tracker);
         try (Response response = call.execute()) {
-            return response.isSuccessful() ? answer(response, request.answer()) : refusal(endpoint, response, request.safety());
+            boolean isAnswer = response.isSuccessful() || request.answer() == Cluster.HealthBody.class;
+            return isAnswer ? answer(response, request.answer()) : refusal(endpoint, response, request.safety());
         } catch (IOException e) {
             if (tracker.cancelled || Thread.currentThread().isInterrupted()) {
                 return new Attempt.Cancelled<>(tracker.sent);

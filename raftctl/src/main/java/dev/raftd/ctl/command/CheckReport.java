@@ -1,5 +1,8 @@
 package dev.raftd.ctl.command;
 
+import java.util.List;
+import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.Endpoint;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
@@ -44,6 +47,19 @@ record CheckReport(CheckStatus status, String code, String sentence, @Nullable S
     static CheckReport of(CommandException failure) {
         CheckStatus status = failure.code().equals("unreachable") ? CheckStatus.CRITICAL : CheckStatus.UNKNOWN;
         return new CheckReport(status, failure.code(), failure.sentence(), failure.next(), null);
+    }
+
+    /// A result is OK only if every member also passes `/health`, which really reads, and which members of earlier releases have too.
+    CheckReport confirmedBy(Cluster cluster, List<Endpoint> members) {
+        if (status != CheckStatus.OK) {
+            return this;
+        }
+        List<String> faults = members.stream()
+                .flatMap(member -> cluster.healthFault(member).map(fault -> member + " fails /health: " + fault).stream()).toList();
+        return faults.isEmpty()
+                ? this
+                : new CheckReport(faults.size() == members.size() ? CheckStatus.CRITICAL : CheckStatus.WARNING, "unhealthy",
+                        faults.getFirst(), "run 'raftctl why --read' and 'etcdctl alarm list', and read that member's log", diagnosis);
     }
 
     void print(LineOutput out) {

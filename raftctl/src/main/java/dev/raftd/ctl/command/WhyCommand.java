@@ -124,7 +124,9 @@ final class WhyCommand implements Callable<Integer> {
     private CheckReport runCheck() {
         try {
             checkCombination();
-            return CheckReport.of(HealthCheck.of(new ClusterSurvey(invocation.cluster(), 0).collectOrWaiting()));
+            Cluster cluster = invocation.cluster();
+            ClusterSurvey survey = new ClusterSurvey(cluster, 0);
+            return CheckReport.of(HealthCheck.of(survey.collectOrWaiting())).confirmedBy(cluster, survey.liveEndpoints());
         } catch (CommandException e) {
             return CheckReport.of(e);
         }

@@ -12,6 +12,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class WhyCheckTest {
+    private static final String HEALTHY = "{\"health\":\"true\",\"reason\":\"\"}";
+    private static final String FENCED = "{\"health\":\"false\",\"reason\":\"ALARM CORRUPT\"}";
+
     private final FakeMember one = new FakeMember();
     private final FakeMember two = new FakeMember();
 
@@ -23,6 +26,12 @@ class WhyCheckTest {
 
     /// The newest entry is in flight, and the learner is up to date.
     private Ctl cluster(Alarm... alarms) {
+        one.text("GET /health", 200, "application/json", HEALTHY);
+        two.text("GET /health", 200, "application/json", HEALTHY);
+        return withoutHealth(alarms);
+    }
+
+    private Ctl withoutHealth(Alarm... alarms) {
         Member[] members = {Samples.member(1, one.url(), true), Samples.member(2, two.url(), false)};
         String leader = FakeMember.json(Samples.evidence(Samples.status(1, 1, 120, 120, alarms), members));
         one.text("GET /v1/why", 200, "application/json", leader.replace("\"learners\":[3]", "\"learners\":[]"));
@@ -74,5 +83,15 @@ class WhyCheckTest {
         assertThat(Ctl.alone().run("why", "--check", "--follow").status()).isEqualTo(3);
         assertThat(Ctl.alone().run("why", "--check", "--nonsense").status()).isEqualTo(3);
         assertThat(Ctl.alone().run("why", "--nonsense").status()).isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
+    void aMemberThatFailsHealthWithoutAnyEvidenceIsNotOk() {
+        Ctl ctl = withoutHealth();
+        one.text("GET /health", 200, "application/json", HEALTHY);
+        one.text("GET /health", 503, "application/json", FENCED);
+        two.text("GET /health", 503, "application/json", FENCED);
+        assertThat(ctl.run("why", "--check").out()).startsWith("WARNING: unhealthy: ").contains("fails /health: ALARM CORRUPT");
+        assertThat(ctl.run("why", "--check").status()).isEqualTo(2);
     }
 }

@@ -94,10 +94,12 @@ final class DiagnosticsReporter {
     @Nullable
     Evidence sampledEvidence(RawNode raft, Observation observed, StatusResponse status, WaitingRequests waiting) {
         growth.add(logEnd(observed, status));
+        boolean follows = raft.diagnostics().leading() == null && observed.view().leader() != 0;
+        return follows ? null : evidenceWithoutLags(raft, observed, status, waiting);
+    }
+
+    Evidence evidenceWithoutLags(RawNode raft, Observation observed, StatusResponse status, WaitingRequests waiting) {
         Diagnostics diagnostics = raft.diagnostics();
-        if (diagnostics.leading() == null && observed.view().leader() != 0) {
-            return null;
-        }
         Election election = election(diagnostics, raft.term(status.log().lastIndex()));
         LeaderEvidence leading = diagnostics.leading() == null ? null : leading(diagnostics, diagnostics.leading(), List.of());
         return evidence(observed, new LoopEvidence(status, election, leading, waiting, null));

@@ -161,6 +161,12 @@ public final class Inspector implements Inspection {
         diagnosis.sample(leads ? diagnostics.sampledEvidence(raft, observed, status, member.waiting()) : evidence.get(), clock.millis());
     }
 
+    /// The evidence for the simulation, without the sizes of missing entries. Like [#sampleNow], it does not change the run.
+    public Evidence evidenceNow(RawNode raft) {
+        Observation observed = member.observe();
+        return diagnostics.evidenceWithoutLags(raft, observed, statusReporter.status(raft, observed), member.waiting());
+    }
+
     /// The shortage of memory or processor time at the last sample, null if there was none. Call it on the thread that calls
     /// [#sample].
     public @Nullable Incident shortage() {

@@ -94,7 +94,8 @@ public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<Command
             case TOO_MANY_IDEMPOTENCY_KEYS -> Failure.notApplied(ErrorCode.INVALID_ARGUMENT,
                     "too many recent Idempotency-Keys collide with this one; retry with a new key, or use a session");
             case AUTH -> AuthFailures.of(Objects.requireNonNull(refused.auth()));
-            case CORRUPT -> Failure.notApplied(ErrorCode.CORRUPT_ALARM, "a client has raised the CORRUPT alarm");
+            case CORRUPT -> Failure.notApplied(ErrorCode.CORRUPT_ALARM,
+                    "a client has raised the CORRUPT alarm, or a switch to a copy has fenced this cluster");
             case READ_ONLY -> READ_ONLY;
             case NOT_FOLLOWING -> Failure.notApplied(ErrorCode.NOT_FOLLOWING, "the state of the copy or its leader has changed");
             case OTHER_HISTORY -> Failure.notApplied(ErrorCode.NOT_FOLLOWING, "the events do not follow from the copy's keys");

@@ -1,5 +1,6 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.api.Evidence;
 import dev.raftd.raft.BasicStatus;
 import dev.raftd.raft.LogState;
 import dev.raftd.raft.RawNode;
@@ -83,6 +84,11 @@ public final class ReplicaTurns {
     /// @param index the entry to locate, 0 for none
     public void inspect(long index) {
         replica.inspection().sampleNow(raft, index);
+    }
+
+    /// What `raftctl why` would receive.
+    public Evidence evidence() {
+        return replica.inspection().evidenceNow(raft);
     }
 
     public BasicStatus status() {

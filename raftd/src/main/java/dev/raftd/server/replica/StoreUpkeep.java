@@ -1,5 +1,7 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.kv.StoreAlarm;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.server.kv.Command;
@@ -9,12 +11,19 @@ import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.reply.Failure;
 import org.jspecify.annotations.Nullable;
 
-/// Proposes the commands that keep the store up to date, and reports a full store. Confined to the raft loop.
+/// Proposes the commands that keep the store up to date, and reports a store that rejects writes. Confined to the raft loop.
 final class StoreUpkeep {
     /// Number of old versions that a compaction drops per tick. It drops the old versions of a key together, so it may exceed this.
     private static final int COMPACTED_PER_TICK = 1_000;
 
     private static final String STORE_FULL = "store_full";
+    private static final String CORRUPT = ErrorCode.CORRUPT_ALARM.toString();
+    private static final Alarm FENCED = new Alarm(CORRUPT, "a switch to a copy has fenced this cluster, so it refuses all writes",
+            "leave the alarm active, and run 'raftctl follow status' against the copy; if it has switched, move the clients there, and "
+                    + "stop this cluster; otherwise see 'raftctl why --explain source_fenced'");
+    private static final Alarm RAISED_BY_CLIENT = new Alarm(CORRUPT,
+            "a client has raised the CORRUPT alarm, so the cluster refuses all writes",
+            "compare the members with 'etcdctl endpoint hashkv --cluster', then run 'etcdctl alarm disarm'");
     /// A member announces the limit on its index once the index has reached this fraction of it, so that a small store needs no entry for it.
     private static final int ANNOUNCED_INDEX_DIVISOR = 16;
 
@@ -43,22 +52,31 @@ final class StoreUpkeep {
         compaction.ticked(now, store.revision());
         applier.continueCompaction(COMPACTED_PER_TICK);
         compactIfDue();
-        reportFullStore(store);
+        reportAlarms(store);
     }
 
     /// Call it after entries were applied, and before their clients get an answer.
     void applied(StoreState before, StoreState after) {
-        if (before.spaceAlarm() != after.spaceAlarm() || before.appliedIndex() < startCommit) {
-            reportFullStore(after);
+        if (before.spaceAlarm() != after.spaceAlarm() || before.corruptAlarm() || after.corruptAlarm()
+                || before.appliedIndex() < startCommit) {
+            reportAlarms(after);
         }
     }
 
-    private void reportFullStore(StoreState store) {
+    private void reportAlarms(StoreState store) {
         // the replay at a start passes through alarms that were cleared long ago
         if (store.appliedIndex() < startCommit) {
             return;
         }
-        if (store.spaceAlarm()) {
+        if (store.corruptAlarm()) {
+            parts.instruments().alarms().raise(corruptAlarm(store));
+        } else {
+            parts.instruments().alarms().clear(CORRUPT);
+        }
+        if (store.spaceAlarm() && store.corruptAlarm()) {
+            parts.instruments().alarms().raise(new Alarm(STORE_FULL, "the NOSPACE alarm is active, so puts are rejected",
+                    "resolve " + CORRUPT + " first, because etcdctl clears both alarms at once"));
+        } else if (store.spaceAlarm()) {
             boolean hasSpace = 2 * store.usage().bytes() < store.quotaBytes();
             parts.instruments().alarms().raise(new Alarm(STORE_FULL, "the NOSPACE alarm is active, so puts are rejected",
                     (hasSpace ? "less than half of the quota is used, so" : "delete keys and compact, or raise the quota; then")
@@ -72,6 +90,15 @@ final class StoreUpkeep {
                     + " bytes, so puts are rejected", "delete keys, or raise --quota on all members; a disk needs six times that space"));
         } else {
             parts.instruments().alarms().clear(STORE_FULL);
+        }
+    }
+
+    /// The fence of a switch is a CORRUPT alarm for an id that is no member's.
+    private Alarm corruptAlarm(StoreState store) {
+        try (StoreView view = processor.view().reader().get()) {
+            boolean isFence = view.alarms().stream().anyMatch(alarm -> alarm.cause() == StoreAlarm.AlarmCause.CORRUPT && alarm.member() != 0
+                    && !store.members().containsKey(alarm.member()) && !store.wasRemoved(alarm.member()));
+            return isFence ? FENCED : RAISED_BY_CLIENT;
         }
     }
 

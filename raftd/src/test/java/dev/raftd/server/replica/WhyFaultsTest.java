@@ -140,7 +140,13 @@ class WhyFaultsTest {
 
     private static Diagnosis why(TestCluster cluster, WhyQuestion question) {
         long index = question instanceof WhyQuestion.AboutEntry(long i) ? i : 0;
-        return Why.diagnose(cluster.survey(index), question);
+        ClusterEvidence survey = cluster.survey(index);
+        if (survey.evidence().stream()
+                .anyMatch(member -> member.notServingReason() != null || member.lead() == 0 || member.writer().full())) {
+            assertThat(HealthCheck.of(survey).severity()).as("the check while a member refuses writes")
+                    .isNotEqualTo(HealthCheck.Severity.OK);
+        }
+        return Why.diagnose(survey, question);
     }
 
     private static ReplicaConfig.ReplicaLimits limits(long logBytes, long retain, int inflight, long uncommittedBytes) {
