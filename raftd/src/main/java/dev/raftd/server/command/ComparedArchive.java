@@ -26,12 +26,15 @@ final class ComparedArchive {
     /// Returns null if no archive was given.
     @Nullable
     ArchiveComparison compare(@Nullable Survivor survivor, boolean committedOnly) throws UsageException, RecoveryException {
-        if (location.isBlank()) {
-            return null;
+        try (ArchiveTarget target = open()) {
+            return target == null ? null : ArchiveComparison.of(survivor, committedOnly, target);
         }
-        try (ArchiveTarget target = archive.open("--backup-to", location)) {
-            return ArchiveComparison.of(survivor, committedOnly, target);
-        }
+    }
+
+    /// Returns null if no archive was given.
+    @Nullable
+    ArchiveTarget open() throws UsageException, RecoveryException {
+        return location.isBlank() ? null : archive.open("--backup-to", location);
     }
 
     static void requireNoLoss(ArchiveComparison comparison) throws RecoveryException {

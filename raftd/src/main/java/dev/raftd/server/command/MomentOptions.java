@@ -1,5 +1,7 @@
 package dev.raftd.server.command;
 
+import java.util.List;
+import picocli.CommandLine;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.restore.RestoreTarget;
 import dev.raftd.text.TimeText;
@@ -29,6 +31,13 @@ final class MomentOptions {
     @Option(names = "--timeline", paramLabel = "ID", description = {
             "Restore this timeline of an archive, as 'raftd backup list' shows it (default: the one that was written last)."})
     private @Nullable String timeline;
+
+    /// Parses the options that the advice for a restore prints.
+    static MomentOptions of(List<String> options) {
+        MomentOptions moment = new MomentOptions();
+        new CommandLine(CommandSpec.create()).addMixin("moment", moment).parseArgs(options.toArray(String[]::new));
+        return moment;
+    }
 
     boolean isGiven() {
         return revision != null || time != null || timeline != null;

@@ -1,5 +1,9 @@
 package dev.raftd.server.command;
 
+import java.util.Collection;
+import java.util.Set;
+import dev.raftd.server.recovery.LogAssembly;
+import dev.raftd.server.repair.MemberSite;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.raftd.MemberIds;
 import dev.raftd.api.Alarm;
@@ -49,7 +53,7 @@ import picocli.CommandLine.Spec;
 
 /// `raftd recover`: inspects the remains of a cluster that lost its majority, and creates a new cluster from them.
 @Command(name = "recover", description = {"Recovers data from a cluster that permanently lost the majority of its members.",
-        "Pass the remaining data directories. Their members must be stopped; 'inspect' and 'apply' do not change them."}, mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND")
+        "Pass the remaining data directories. Their members must be stopped; 'inspect', 'assemble' and 'apply' do not change them."}, mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = AssembleCommand.class)
 final class RecoverCommand {
     private enum Output {
         TEXT,
@@ -83,8 +87,9 @@ final class RecoverCommand {
                 long bestId = found.best();
                 Survivor best = survivors.stream().filter(s -> s.identity().memberId() == bestId).findFirst().orElse(null);
                 ArchiveComparison comparison = archive.compare(best, false);
-                found = found.withNext(
-                        (comparison == null ? "" : comparison.text() + "; ") + ArchiveComparison.next(comparison, found.next()));
+                boolean isDamaged = !survivors.stream().allMatch(Survivor::isUsable);
+                String next = isDamaged ? found.next() : ArchiveComparison.next(comparison, found.next());
+                found = found.withNext((comparison == null ? "" : comparison.text() + "; ") + next);
             }
             print(withMoves(found, survivors), output);
             return survivors.stream().allMatch(Survivor::isUsable) ? ExitStatus.OK : ExitStatus.FINDINGS;
@@ -116,18 +121,39 @@ final class RecoverCommand {
         out().flush();
     }
 
-    private static List<Survivor> open(ResourceStack opened, List<String> dirs) throws UsageException, RecoveryException {
+    /// The distinct data directories.
+    static Collection<Path> paths(List<String> dirs) throws UsageException, RecoveryException {
         Map<Path, Path> paths = new LinkedHashMap<>();
         for (String dir : dirs) {
             Path path = OptionValues.path("DIR", dir);
+            EtcdDataDir.refuse(path);
             paths.putIfAbsent(RealDisk.resolve(path), path);
         }
+        return paths.values();
+    }
+
+    private static List<Survivor> open(ResourceStack opened, List<String> dirs) throws UsageException, RecoveryException {
         List<Survivor> survivors = new ArrayList<>();
-        for (Path path : paths.values()) {
-            EtcdDataDir.refuse(path);
+        for (Path path : paths(dirs)) {
             survivors.add(opened.add(Survivor.open(path.toString(), RealDisk.openReadOnly(path))));
         }
         return survivors;
+    }
+
+    /// A recovery ignores damaged directories, so they must have no later entries than the first one, which is `--from`.
+    private static void requireNothingIgnored(List<Survivor> survivors) throws RecoveryException, IOException {
+        if (!survivors.getFirst().isUsable() || survivors.stream().allMatch(Survivor::isUsable)) {
+            return;
+        }
+        try (LogAssembly assembly = new LogAssembly()) {
+            for (Survivor survivor : survivors) {
+                assembly.add(RealDisk.openReadOnly(Path.of(survivor.directory())));
+            }
+            if (MemberSite.LogEnd.UP_TO_DATE.compare(assembly.end(), survivors.getFirst().logEnd(false, Set.of())) > 0) {
+                throw new RecoveryException(RecoveryException.RecoveryFault.REFUSED, "--from: the other directories have later entries; "
+                        + LogAssembly.advice(survivors) + "; to lose these writes instead, add --i-accept-losing-writes");
+            }
+        }
     }
 
     @Command(name = "apply", mixinStandardHelpOptions = true, preprocessor = MemberDefaults.class, description = {
@@ -163,7 +189,11 @@ final class RecoverCommand {
             TargetDirectory target = newCluster.target(OptionValues.path("--data-dir", dataDir), founders,
                     survivors.stream().map(s -> RealDisk.resolve(Path.of(s.directory()))).toList(), EtcdDataDir.RestoreOptions.UNKNOWN);
             ClusterRecovery.Consent consent = new ClusterRecovery.Consent(committedOnly, acceptLosingWrites, acceptTwoClusters);
-            ArchiveComparison comparison = acceptLosingWrites ? null : archive.compare(survivors.getFirst(), committedOnly);
+            if (!acceptLosingWrites) {
+                requireNothingIgnored(survivors);
+            }
+            boolean skipsArchive = acceptLosingWrites || !survivors.getFirst().isUsable();
+            ArchiveComparison comparison = skipsArchive ? null : archive.compare(survivors.getFirst(), committedOnly);
             if (comparison != null) {
                 ComparedArchive.requireNoLoss(comparison);
                 spec.commandLine().getErr().println("raftd: " + comparison.text());

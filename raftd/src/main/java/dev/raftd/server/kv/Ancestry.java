@@ -1,5 +1,6 @@
 package dev.raftd.server.kv;
 
+import java.util.function.Predicate;
 import dev.raftd.api.Bytes;
 import dev.raftd.server.mvcc.SystemTable;
 import dev.raftd.server.mvcc.View;
@@ -65,6 +66,16 @@ public record Ancestry(List<Tenure> tenures, List<LostChanges> losses, long arch
     /// Returns null unless this cluster's leader of the term may append to the timeline.
     public @Nullable Tenure tenure(long timeline, long term) {
         return tenuresIn(timeline).stream().filter(tenure -> tenure.term == term && !tenure.isInherited).findFirst().orElse(null);
+    }
+
+    /// Whether two stores of one cluster had different leaders in the same term, as after a rollback.
+    public boolean contradicts(Ancestry other) {
+        return tenures.stream().filter(own -> !own.isInherited && !other.hasTenure(each -> each.id == own.id))
+                .anyMatch(own -> other.hasTenure(each -> each.term == own.term));
+    }
+
+    private boolean hasTenure(Predicate<Tenure> condition) {
+        return tenures.stream().filter(each -> !each.isInherited).anyMatch(condition);
     }
 
     /// @param term that of the command's entry

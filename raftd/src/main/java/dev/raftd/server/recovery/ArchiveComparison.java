@@ -84,6 +84,11 @@ public record ArchiveComparison(@Nullable LogEnd log, String location, ArchiveFi
         return present.clusterId() != log.clusterId() || isFoundedAgain;
     }
 
+    /// Whether the archive has later entries of the log's own cluster.
+    public boolean continuesLog() {
+        return newer() == Newer.ARCHIVE && !isOfOtherCluster();
+    }
+
     /// Whether a recovery from the log loses, or may lose, writes that the archive has.
     public boolean mayLoseWrites() {
         return newer() == Newer.ARCHIVE || newer() == Newer.UNKNOWN || newer() == Newer.DIVERGED;
@@ -129,14 +134,14 @@ public record ArchiveComparison(@Nullable LogEnd log, String location, ArchiveFi
         if (survivor == null || !survivor.isUsable()) {
             return new ArchiveComparison(null, target.location(), found);
         }
-        MemberSite.LogEnd log = survivor.logEnd(committedOnly, directoryIds(survivor));
+        Disk root = RealDisk.openReadOnly(Path.of(survivor.directory()));
+        MemberSite.LogEnd log = survivor.logEnd(committedOnly, directoryIds(root, survivor.identity().clusterId()));
         return new ArchiveComparison(log.withPastOf(survivor.committedStore()), target.location(), found);
     }
 
-    private static Set<Long> directoryIds(Survivor survivor) {
+    static Set<Long> directoryIds(Disk root, long clusterId) {
         try {
-            Disk root = RealDisk.openReadOnly(Path.of(survivor.directory()));
-            return KnownPeers.directoryIdsIn(DataDir.readPeers(root, survivor.identity().clusterId(), KnownPeers.BYTES_MAX));
+            return KnownPeers.directoryIdsIn(DataDir.readPeers(root, clusterId, KnownPeers.BYTES_MAX));
         } catch (IOException | StorageException e) {
             // a recovery does not need this file, and the cluster's id still identifies the archive
             return Set.of();

@@ -54,7 +54,7 @@ public final class ClusterRecovery {
     static RecoveryPlan plan(List<Survivor> survivors, Survivor from, Consent consent, TargetDirectory target) throws RecoveryException {
         if (!from.isUsable()) {
             throw new RecoveryException(RecoveryFault.CORRUPT,
-                    "--from: " + from.damage() + "; use another member's directory, or restore a backup");
+                    "--from: " + from.damage() + "; " + LogAssembly.advice(survivors));
         }
         SurvivorAnalysis analysis = new SurvivorAnalysis(survivors);
         requireConsent(analysis, from, consent);

@@ -34,15 +34,15 @@ final class EntryEffects {
         ArrayDeque<EntryEffect> listed = new ArrayDeque<>();
         long from = listsLast ? Math.max(start, last - entriesPerRangeMax + 1) : start;
         long to = listsLast ? last : Math.min(last, start + entriesPerRangeMax - 1);
-        survivor.member().entries(from, to, e -> listed.add(effect(survivor, e)));
+        survivor.member().entries(from, to, e -> listed.add(effect(e, survivor.skipsChangeAt(e.index()))));
         long compacted = Math.max(0, Math.min(start - 1, last) - first + 1);
         return new InspectedRange(fate, survivor.id(), first, last, compacted, new ArrayList<>(listed),
                 Math.max(0, last - start + 1) - listed.size());
     }
 
-    private static EntryEffect effect(Survivor survivor, Entry e) {
+    static EntryEffect effect(Entry e, boolean isSkipped) {
         if (e.type() != EntryType.NORMAL) {
-            String suffix = survivor.skipsChangeAt(e.index()) ? " (skipped)" : "";
+            String suffix = isSkipped ? " (skipped)" : "";
             return new EntryEffect(e.index(), e.term(), "config", null, change(e) + suffix);
         }
         if (e.data().length == 0) {

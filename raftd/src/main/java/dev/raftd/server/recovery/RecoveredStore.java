@@ -1,5 +1,8 @@
 package dev.raftd.server.recovery;
 
+import dev.raftd.server.storage.StorageException;
+import java.util.function.Consumer;
+import dev.raftd.raftpb.ConfState;
 import dev.raftd.backup.BackupException;
 import dev.raftd.backup.BackupReader;
 import dev.raftd.raftpb.CodecException;
@@ -26,9 +29,16 @@ final class RecoveredStore {
         boolean hasSnapshot = member.snapshot().index() > 0;
         SourceValues values = hasSnapshot ? new SourceValues(member.snapshotSource()) : new SourceValues();
         KvStore store = (hasSnapshot ? ofSnapshot(survivor) : new KvStore()).attach(values);
-        StateMachine machine = new StateMachine(store, member.snapshot().confState(), null);
+        replay(store, member.snapshot().confState(), values, visitor -> member.placedEntries(store.appliedIndex() + 1, upTo, visitor));
+        return store;
+    }
+
+    /// Applies the entries that `log` passes to its visitor, and returns the configuration after them.
+    static ConfState replay(KvStore store, ConfState conf, SourceValues values, Consumer<StoppedMember.PlacedEntryVisitor> log)
+            throws RecoveryException {
+        StateMachine machine = new StateMachine(store, conf, null);
         List<RecoveryException> failures = new ArrayList<>();
-        member.placedEntries(store.appliedIndex() + 1, upTo, (entry, segment, dataOffset) -> {
+        log.accept((entry, segment, dataOffset) -> {
             if (!failures.isEmpty()) {
                 return;
             }
@@ -43,7 +53,7 @@ final class RecoveredStore {
         if (!failures.isEmpty()) {
             throw failures.getFirst();
         }
-        return store;
+        return machine.conf();
     }
 
     private static KvStore ofSnapshot(Survivor survivor) throws RecoveryException {
@@ -62,6 +72,21 @@ final class RecoveredStore {
 
     /// Reads a backup and verifies it completely.
     static KvStore of(BackupReader backup, SourceFile file) throws RecoveryException, IOException, BackupException {
+        return load(backup, file).attach(new SourceValues(file));
+    }
+
+    /// Reads a snapshot that was verified before. The caller attaches its values.
+    static KvStore load(SourceFile snapshot) throws RecoveryException {
+        try {
+            return load(new BackupReader(snapshot.file()::read, snapshot.file().size()), snapshot);
+        } catch (BackupException e) {
+            throw snapshot.changed(0, e.sentence());
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot read " + snapshot.path());
+        }
+    }
+
+    private static KvStore load(BackupReader backup, SourceFile file) throws RecoveryException, IOException, BackupException {
         SnapshotDecoder decoder = decoder();
         try {
             for (byte[] piece = backup.next(); piece != null; piece = backup.next()) {
@@ -72,7 +97,7 @@ final class RecoveredStore {
                 throw new CodecException(
                         "the store's index " + store.appliedIndex() + " differs from the snapshot's index " + backup.metadata().index());
             }
-            return store.attach(new SourceValues(file));
+            return store;
         } catch (CodecException e) {
             throw unreadable(file.path(), e, decoder);
         }

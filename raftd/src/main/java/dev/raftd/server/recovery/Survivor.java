@@ -63,7 +63,7 @@ public final class Survivor implements AutoCloseable {
                 throw e;
             }
             throw new RecoveryException(RecoveryException.RecoveryFault.CORRUPT,
-                    e.getMessage() + "; its owner cannot be determined, so omit this directory");
+                    e.getMessage() + "; its owner cannot be determined, so omit this directory, or use 'raftd recover assemble'");
         }
     }
 

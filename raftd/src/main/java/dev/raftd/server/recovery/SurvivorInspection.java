@@ -24,11 +24,11 @@ public final class SurvivorInspection {
         List<InspectedMember> members = survivors.stream().map(s -> s.isUsable() ? usable(s) : damaged(s)).toList();
         if (survivors.stream().noneMatch(Survivor::isUsable)) {
             return new Findings(cluster, members, 0, false, List.of(), true, List.of(),
-                    "every directory is damaged: restore a backup with 'raftd restore', or try to recover the disks");
+                    "every directory is damaged: " + LogAssembly.advice(survivors));
         }
         SurvivorAnalysis analysis = new SurvivorAnalysis(survivors);
         return new Findings(cluster, members, analysis.best().id(), analysis.isQuorumPresent(), analysis.missing(),
-                analysis.missingMayHoldMore(), ranges(analysis, entriesPerRangeMax), next(analysis));
+                analysis.missingMayHoldMore(), ranges(analysis, entriesPerRangeMax), next(analysis, survivors));
     }
 
     private static InspectedMember damaged(Survivor s) {
@@ -79,10 +79,13 @@ public final class SurvivorInspection {
         }
     }
 
-    private static String next(SurvivorAnalysis analysis) {
+    private static String next(SurvivorAnalysis analysis, List<Survivor> survivors) {
         if (analysis.isQuorumPresent()) {
             return "these directories contain a quorum of the voters: start these members normally; no recovery is needed, and nothing is "
                     + "lost";
+        }
+        if (analysis.usable().size() < survivors.size()) {
+            return LogAssembly.advice(survivors);
         }
         if (analysis.best().lastIndex() == 0) {
             return "these directories contain no entries: find the other members' directories, or restore a backup with 'raftd restore'";

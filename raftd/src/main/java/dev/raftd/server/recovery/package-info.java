@@ -4,6 +4,8 @@
 ///                              └──────────────┴──> ClusterSeed ──> NewCluster
 ///     backup file ───────────────────────────────────^
 ///
+///     damaged directories ──> LogProof ──> LogAssembly ──> backup file
+///
 /// 1. Source directories are locked but never modified. The directory of a running member is rejected.
 /// 2. An entry is `certainly committed` if a commit index or a quorum of the present logs proves it, and `possibly committed` if the
 ///    missing members could have completed a quorum. An entry that is not in the most up-to-date log was never committed (leader

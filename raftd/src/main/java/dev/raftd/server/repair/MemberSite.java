@@ -1,5 +1,6 @@
 package dev.raftd.server.repair;
 
+import java.util.Comparator;
 import dev.raftd.server.kv.Ancestry.Tenure;
 import dev.raftd.server.kv.StoreState;
 import java.util.Map;
@@ -24,6 +25,9 @@ public record MemberSite(String key, String dataDir, @Nullable String keysFile, 
     /// @param directoryIds the data directories of its cluster that the member knows; empty if they are unknown
     /// @param past         null if it is unknown
     public record LogEnd(long clusterId, long index, long term, Set<Long> directoryIds, @Nullable AppliedPast past) {
+        /// Orders logs as Raft does.
+        public static final Comparator<LogEnd> UP_TO_DATE = Comparator.comparingLong(LogEnd::term).thenComparingLong(LogEnd::index);
+
         public LogEnd {
             directoryIds = Set.copyOf(directoryIds);
         }

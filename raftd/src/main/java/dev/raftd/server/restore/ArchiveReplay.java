@@ -1,5 +1,6 @@
 package dev.raftd.server.restore;
 
+import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.server.archive.ArchivedChunk;
 import dev.raftd.server.archive.ArchivedEntry;
@@ -46,6 +47,11 @@ public final class ArchiveReplay implements AutoCloseable {
     public KvStore store() {
         store.publish();
         return store;
+    }
+
+    /// The position and the configuration of the store.
+    public SnapshotMetadata metadata() {
+        return new SnapshotMetadata(machine.conf(), index(), term);
     }
 
     ArchivedTimeline timeline() {

@@ -56,8 +56,12 @@ final class FileWindow {
 
     /// True if the sector that starts at `offset` contains only zeros.
     boolean isZeroSector(long offset) throws IOException {
-        int from = at(offset, SegmentFormat.SECTOR_BYTES);
-        int to = (int) Math.min(from + (long) SegmentFormat.SECTOR_BYTES, buffer.limit());
+        return isZero(offset, SegmentFormat.SECTOR_BYTES);
+    }
+
+    boolean isZero(long offset, int bytes) throws IOException {
+        int from = at(offset, bytes);
+        int to = (int) Math.min(from + (long) bytes, buffer.limit());
         for (int i = from; i < to; i++) {
             if (buffer.get(i) != 0) {
                 return false;

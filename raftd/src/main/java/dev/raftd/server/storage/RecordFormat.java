@@ -29,6 +29,8 @@ final class RecordFormat {
     private static final int ENTRY_FIELDS_BYTES = 17;
     private static final int STATE_BYTES = 24;
     private static final int TRUNCATED_BYTES = 16;
+    private static final int PLAUSIBLE_METADATA_BYTES = 4 << 10;
+    private static final int PLAUSIBLE_INDEX_BITS = 48;
 
     /// The size with header and padding.
     static int sizeOf(LogRecord record) {
@@ -88,6 +90,17 @@ final class RecordFormat {
 
     static boolean isEntry(ByteBuffer in, int start) {
         return in.get(start + TYPE_AT) == ENTRY;
+    }
+
+    /// Whether a record may start here. A search through arbitrary bytes would otherwise compute a long checksum at many positions.
+    static boolean isPlausible(ByteBuffer in, int start, long bytesLeft) {
+        int payloadAt = start + SegmentFormat.RECORD_HEADER_BYTES;
+        int bytes = in.limit() < payloadAt ? 0 : payloadBytes(in, start);
+        return bytes > 0 && bytes <= bytesLeft - SegmentFormat.RECORD_HEADER_BYTES && switch (in.get(start + TYPE_AT)) {
+            case ENTRY -> bytes >= ENTRY_FIELDS_BYTES && in.getLong(payloadAt + Long.BYTES) >>> PLAUSIBLE_INDEX_BITS == 0;
+            case HARD_STATE_SET, TRUNCATED, SNAPSHOT_TAKEN, SNAPSHOT_INSTALLED -> bytes <= PLAUSIBLE_METADATA_BYTES;
+            default -> false;
+        };
     }
 
     /// The start of an entry's data, in the record at `start`.

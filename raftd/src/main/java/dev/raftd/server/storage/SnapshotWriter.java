@@ -18,7 +18,7 @@ public final class SnapshotWriter extends OutputStream {
         long write(ByteBuffer bytes, long offset) throws IOException;
 
         default StorageException failed(IOException e) {
-            return StorageException.of(e, "cannot send a snapshot");
+            return StorageException.of(e, "cannot write the snapshot");
         }
 
         default void complete() {}
@@ -50,6 +50,15 @@ public final class SnapshotWriter extends OutputStream {
             while (bytes.hasRemaining()) {
                 out.write(bytes);
             }
+            return end;
+        }, clusterId, metadata);
+    }
+
+    /// Writes a snapshot to a file outside a data directory. The caller syncs it.
+    public static SnapshotWriter to(DiskFile file, long clusterId, SnapshotMetadata metadata) throws IOException {
+        return new SnapshotWriter((bytes, offset) -> {
+            long end = offset + bytes.remaining();
+            DiskIo.write(file, bytes, offset);
             return end;
         }, clusterId, metadata);
     }

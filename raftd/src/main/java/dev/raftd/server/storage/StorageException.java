@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// sentence that names the file.
 public final class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
+    private static final String WITHOUT_MAJORITY = " If no majority of the members can start, combine the directories of all instead: "
+            + "raftd recover assemble --to FILE DIR...";
 
     /// The type of failure. The names are stable.
     public enum StorageFault {
@@ -96,13 +98,14 @@ public final class StorageException extends RuntimeException {
     /// Reports damage to durable data.
     static StorageException corrupt(Damage damage, String problem) {
         return corrupt(damage, problem,
-                "Nothing was changed. Keep the files, check the disk, and replace this member: raftctl members replace OLD NEW=URL.");
+                "Nothing was changed. Keep the files, check the disk, and replace this member: raftctl members replace OLD NEW=URL."
+                        + WITHOUT_MAJORITY);
     }
 
     /// Reports a damaged snapshot. After a restart, the member uses an older one if possible.
     static StorageException corruptSnapshot(Damage damage, String problem) {
         return corrupt(damage, problem, "Nothing was changed. Keep the file, check the disk, and restart: an older snapshot is used if "
-                + "the log reaches back to it. Otherwise replace this member: raftctl members replace OLD NEW=URL.");
+                + "the log reaches back to it. Otherwise replace this member: raftctl members replace OLD NEW=URL." + WITHOUT_MAJORITY);
     }
 
     private static StorageException corrupt(Damage damage, String problem, String nextStep) {

@@ -1,5 +1,6 @@
 package dev.raftd.server.recovery;
 
+import java.util.Arrays;
 import dev.raftd.api.Bytes;
 import dev.raftd.raftpb.Codec;
 import dev.raftd.raftpb.ConfChange;
@@ -118,6 +119,37 @@ final class TestDirectory {
             fresh.log().sync();
             fresh.log().close();
         }
+        return this;
+    }
+
+    /// Forgets the entries after an index, so that the next [#writeEach] replaces them.
+    TestDirectory truncate(long index) {
+        entries.removeIf(entry -> entry.index() > index);
+        return this;
+    }
+
+    /// Writes each entry that the disk lacks in its own batch, which commits the previous entry up to a limit.
+    TestDirectory writeEach(long commitMax) {
+        try (DataDir dir = DataDir.open(disk, new Identity(id, CLUSTER)); var log = Recovery.open(dir, new LogConfig(4096, 0, 0)).log()) {
+            for (Entry entry : entries) {
+                if (log.term(entry.index()) != entry.term()) {
+                    log.append(new HardState(entry.term(), 0, Math.min(commitMax, entry.index() - 1)), List.of(entry));
+                    log.sync();
+                }
+            }
+        }
+        return this;
+    }
+
+    /// Overwrites the sector of the log that has the put of a key with zeros.
+    TestDirectory erase(String key) {
+        disk.subdirectory("wal").contents().forEach((name, bytes) -> {
+            int at = new String(bytes, StandardCharsets.ISO_8859_1).indexOf("value of " + key);
+            if (at >= 0) {
+                Arrays.fill(bytes, at / 512 * 512, at / 512 * 512 + 512, (byte) 0);
+                disk.subdirectory("wal").replace(name, bytes);
+            }
+        });
         return this;
     }
 
