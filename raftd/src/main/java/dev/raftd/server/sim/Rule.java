@@ -72,6 +72,10 @@ enum Rule {
     FAILOVER,
     /// At the end, all members have the same state, in memory and on disk.
     CONVERGENCE,
+    /// `why --check` is not OK while a member refuses writes.
+    HEALTH,
+    /// A log that is assembled from damaged disks gives a store that the cluster had; from intact ones, it has every acknowledged write.
+    ASSEMBLY,
     /// The clients' history is linearizable.
     HISTORY
 }

@@ -303,6 +303,7 @@ final class SimProcess {
             // over time, this selects compacted, stored and absent entries
             turns().inspect(loopTurns % (turns().log().lastIndex() + 2));
             world.coverage.hit("member inspected");
+            new HealthRules(world).check();
         }
     }
 

@@ -45,9 +45,14 @@ public final class Simulation {
     private void play() {
         begin();
         world.events.run(world.parameters.faultNanos(world.options), () -> true);
+        AssemblyCheck assembly = new AssemblyCheck(world);
         boolean recovered = !world.events.isStopped() && new RecoveryPhase(world, nemesis, clients, watchers).run();
         if (!world.events.isStopped()) {
             new FinalChecks(world).run(recovered);
+            assembly.run();
+        }
+        if (recovered && !world.events.isStopped()) {
+            new HealthRules(world).raiseAlarm();
         }
     }
 

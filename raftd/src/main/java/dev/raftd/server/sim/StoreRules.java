@@ -93,7 +93,7 @@ final class StoreRules {
     private void applied(Entry e, ApplyResult applied) {
         if (applied instanceof ApplyResult.AppliedWrite w && CommandCodec.decode(e.data()) instanceof DecodedEntry.DecodedCommand d) {
             expected.authorized(e, d.proposal(), w.result());
-            if (w.index() != e.index() || !hasRun(w.result())) {
+            if (w.index() != e.index() || !hasRun(w.result()) || HealthRules.hasAlarm(state)) {
                 return;
             }
             Command command = d.proposal().command();
@@ -136,6 +136,12 @@ final class StoreRules {
 
     ExpectedStore expected() {
         return expected;
+    }
+
+    /// False if the reference store of that index is no longer known.
+    boolean differs(KvStore store) {
+        StoreView reference = modelAt(store.appliedIndex());
+        return reference != null && reference.hash() != store.hash();
     }
 
     private @Nullable StoreView modelAt(long index) {
