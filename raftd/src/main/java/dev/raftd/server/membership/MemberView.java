@@ -1,5 +1,8 @@
 package dev.raftd.server.membership;
 
+import java.util.Objects;
+import java.util.stream.Collectors;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Member.PendingRole;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
@@ -109,5 +112,21 @@ public record MemberView(StoreState store, Supplier<StoreView> reader, ConfState
     public String leaderPeerUrl() {
         MemberInfo info = store.members().get(leader);
         return info == null ? null : info.peerUrl();
+    }
+
+    /// Why this member does not serve requests, for a client.
+    public String closedDetail(ErrorCode code) {
+        if (code == ErrorCode.STATE_DIFFERS) {
+            return "the store of this member differs from that of the majority";
+        }
+        if (code == ErrorCode.DIRECTORY_LOST) {
+            return "the data directory of this member is gone or is another one, so it serves only snapshots and serializable reads";
+        }
+        if (code != ErrorCode.MEMBER_REMOVED) {
+            return "this member is shutting down";
+        }
+        String others = store().members().values().stream().map(MemberInfo::clientUrl).filter(Objects::nonNull)
+                .collect(Collectors.joining(", "));
+        return "this member was removed from the cluster" + (others.isEmpty() ? "" : "; use another member: " + others);
     }
 }

@@ -277,7 +277,7 @@ final class ClientRequests implements Requests {
         if (code == null && replica.writer.isAbandoned()) {
             code = ErrorCode.DIRECTORY_LOST;
         }
-        return code == null ? null : Failure.notApplied(code, ReadyProcessor.closedDetail(code, view));
+        return code == null ? null : Failure.notApplied(code, view.closedDetail(code));
     }
 
     private void offer(Event event, Reply<?> reply) {

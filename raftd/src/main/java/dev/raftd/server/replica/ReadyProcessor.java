@@ -205,7 +205,7 @@ final class ReadyProcessor implements ReadyHandler {
         if (closed == null) {
             proposals.add(data, reply, deadline(), receivedNanos);
         } else {
-            reply.failed(Failure.notApplied(closed, closedDetail(closed, view)));
+            reply.failed(Failure.notApplied(closed, view.closedDetail(closed)));
         }
     }
 
@@ -222,14 +222,14 @@ final class ReadyProcessor implements ReadyHandler {
 
     @Nullable
     Failure levelObstacle(int level) {
-        return closed == null ? upkeep.levelObstacle(level) : Failure.notApplied(closed, closedDetail(closed, view));
+        return closed == null ? upkeep.levelObstacle(level) : Failure.notApplied(closed, view.closedDetail(closed));
     }
 
     void backup(Reply<Backup> reply) {
         if (closed == null || closed == ErrorCode.DIRECTORY_LOST) {
             storage.backups.add(reply, view, applier.term(), tick);
         } else {
-            reply.failed(Failure.notApplied(closed, closedDetail(closed, view)));
+            reply.failed(Failure.notApplied(closed, view.closedDetail(closed)));
         }
     }
 
@@ -237,7 +237,7 @@ final class ReadyProcessor implements ReadyHandler {
         if (closed == null) {
             reads.add(reply, deadline());
         } else {
-            reply.failed(Failure.notApplied(closed, closedDetail(closed, view)));
+            reply.failed(Failure.notApplied(closed, view.closedDetail(closed)));
         }
     }
 
@@ -289,7 +289,7 @@ final class ReadyProcessor implements ReadyHandler {
     /// Fails all pending and future requests.
     void close(ErrorCode code) {
         closed = code;
-        String detail = closedDetail(code, view);
+        String detail = view.closedDetail(code);
         proposals.failAll(code, detail);
         upgrades.failAll(code, detail);
         requestedUpgrades.failAll(code, detail);
@@ -299,21 +299,6 @@ final class ReadyProcessor implements ReadyHandler {
         if (code != ErrorCode.DIRECTORY_LOST) {
             storage.backups.failAll(code, detail);
         }
-    }
-
-    static String closedDetail(ErrorCode code, MemberView view) {
-        if (code == ErrorCode.STATE_DIFFERS) {
-            return "the store of this member differs from that of the majority";
-        }
-        if (code == ErrorCode.DIRECTORY_LOST) {
-            return "the data directory of this member is gone or is another one, so it serves only snapshots and serializable reads";
-        }
-        if (code != ErrorCode.MEMBER_REMOVED) {
-            return "this member is shutting down";
-        }
-        String others = view.store().members().values().stream().map(MemberInfo::clientUrl).filter(Objects::nonNull)
-                .collect(Collectors.joining(", "));
-        return "this member was removed from the cluster" + (others.isEmpty() ? "" : "; use another member: " + others);
     }
 
     /// Called when this member's store differs from the majority's. From now on it serves no requests and sends no snapshots.

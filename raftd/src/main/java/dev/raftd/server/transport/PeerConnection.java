@@ -72,7 +72,6 @@ import org.slf4j.LoggerFactory;
 /// In state PREPARING, another thread stores the sender's incarnation or opens a partially received snapshot.
 final class PeerConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
-    private static final ObjectWriter PROBLEMS = ApiJson.strict().writerFor(Problem.class);
     private static final ObjectWriter MEMBERS = ApiJson.strict().writerFor(MembersResponse.class);
     private static final ObjectWriter HASHES = ApiJson.strict().writerFor(HashResponse.class);
 
@@ -287,7 +286,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             close(ctx);
             return;
         }
-        FullHttpResponse response = response(HttpResponseStatus.OK, "application/octet-stream",
+        FullHttpResponse response = PeerResponses.response(HttpResponseStatus.OK, "application/octet-stream",
                 Unpooled.wrappedBuffer(new byte[echoBytes]));
         response.headers().remove(HttpHeaderNames.CONNECTION);
         ctx.writeAndFlush(response);
@@ -439,7 +438,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void requestOffset(ChannelHandlerContext ctx, long offset) {
-        FullHttpResponse response = problem(PeerRejection.RESUME, offset + " bytes of the snapshot have been received");
+        FullHttpResponse response = PeerResponses.problem(PeerRejection.RESUME, offset + " bytes of the snapshot have been received");
         response.headers().set(PeerPaths.OFFSET, offset);
         if (state == PeerConnectionState.PREPARING) {
             respond(ctx, response);
@@ -569,7 +568,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             refuse(ctx, PeerRejection.UNAVAILABLE, "the members are not known yet");
             return;
         }
-        FullHttpResponse response = response(HttpResponseStatus.OK, "application/json", json(MEMBERS, members));
+        FullHttpResponse response = PeerResponses.response(HttpResponseStatus.OK, "application/json", PeerResponses.json(MEMBERS, members));
         response.headers().set(PeerPaths.MEMBER, Long.toUnsignedString(server.config().id()));
         response.headers().set(OccupantProbe.HEADER, OccupantProbe.header(server.senders().known().self().current().startId(),
                 server.member().view().address().standing(server.peers().get().ownUrl())));
@@ -578,16 +577,16 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     private FullHttpResponse etcdDocument(HttpMethod method, EtcdPeerRoute route) {
         if (!HttpMethod.GET.equals(method)) {
-            FullHttpResponse refusal = response(HttpResponseStatus.METHOD_NOT_ALLOWED, "text/plain; charset=utf-8",
+            FullHttpResponse refusal = PeerResponses.response(HttpResponseStatus.METHOD_NOT_ALLOWED, "text/plain; charset=utf-8",
                     Unpooled.copiedBuffer("Method Not Allowed\n", StandardCharsets.UTF_8));
             refusal.headers().set(HttpHeaderNames.ALLOW, "GET");
             return refusal;
         }
         String json = server.member().view().document(route);
         if (json == null) {
-            return problem(PeerRejection.UNAVAILABLE, "the members are not known yet");
+            return PeerResponses.problem(PeerRejection.UNAVAILABLE, "the members are not known yet");
         }
-        FullHttpResponse found = response(HttpResponseStatus.OK, "application/json", Unpooled.copiedBuffer(json, StandardCharsets.UTF_8));
+        FullHttpResponse found = PeerResponses.response(HttpResponseStatus.OK, "application/json", Unpooled.copiedBuffer(json, StandardCharsets.UTF_8));
         found.headers().set("X-Etcd-Cluster-Id", Long.toHexString(Long.parseUnsignedLong(server.config().clusterId(), 16)));
         return found;
     }
@@ -631,7 +630,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         if (answer == null) {
             refuse(ctx, PeerRejection.UNAVAILABLE, "the store is not loaded yet");
         } else {
-            respond(ctx, HttpResponseStatus.OK, "application/json", json(HASHES, answer));
+            respond(ctx, HttpResponseStatus.OK, "application/json", PeerResponses.json(HASHES, answer));
         }
     }
 
@@ -641,18 +640,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void problem(ChannelHandlerContext ctx, PeerRejection cause, String detail) {
-        respond(ctx, problem(cause, detail));
-    }
-
-    private static FullHttpResponse problem(PeerRejection cause, String detail) {
-        FullHttpResponse response = response(HttpResponseStatus.valueOf(cause.status()), Problem.MEDIA_TYPE,
-                json(PROBLEMS, cause.problem(detail)));
-        response.headers().set(PeerPaths.REFUSAL, cause.code());
-        return response;
+        respond(ctx, PeerResponses.problem(cause, detail));
     }
 
     private void respond(ChannelHandlerContext ctx, HttpResponseStatus status, String mediaType, ByteBuf body) {
-        respond(ctx, response(status, mediaType, body));
+        respond(ctx, PeerResponses.response(status, mediaType, body));
     }
 
     private void respond(ChannelHandlerContext ctx, FullHttpResponse response) {
@@ -669,23 +661,6 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         }
         ctx.channel().config().setAutoRead(true);
         ctx.executor().schedule(() -> ctx.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    static FullHttpResponse response(HttpResponseStatus status, String mediaType, ByteBuf body) {
-        FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, body);
-        response.headers()
-                .set(HttpHeaderNames.CONTENT_TYPE, mediaType)
-                .set(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes())
-                .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-        return response;
-    }
-
-    private static ByteBuf json(ObjectWriter writer, Object value) {
-        try {
-            return Unpooled.wrappedBuffer(writer.writeValueAsBytes(value));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     private void close(ChannelHandlerContext ctx) {

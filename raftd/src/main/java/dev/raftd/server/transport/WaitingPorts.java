@@ -150,7 +150,7 @@ public final class WaitingPorts implements AutoCloseable {
     }
 
     private static FullHttpResponse response(int status, String mediaType, byte[] body) {
-        return PeerConnection.response(HttpResponseStatus.valueOf(status), mediaType, Unpooled.wrappedBuffer(body));
+        return PeerResponses.response(HttpResponseStatus.valueOf(status), mediaType, Unpooled.wrappedBuffer(body));
     }
 
     /// Returns when the addresses are free again.
