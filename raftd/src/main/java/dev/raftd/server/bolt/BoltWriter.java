@@ -1,5 +1,6 @@
 package dev.raftd.server.bolt;
 
+import java.util.Arrays;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///     file.finish();                                   // now sizeBytes() is known
 ///     for (byte[] page = file.next(); page != null; page = file.next()) { ... }
 public final class BoltWriter {
+    /// bbolt reads a longer key, but can neither change it nor defragment its file.
+    public static final int KEY_BYTES_MAX = 32 << 10;
     private static final int PAGE_BYTES = 4096;
     private static final int FREE_PAGES_ID = 2;
 
@@ -61,16 +64,22 @@ public final class BoltWriter {
     /// Places a tree and returns the id of its root page.
     private long placeTree(BucketEntries entries, int flags) {
         List<ChildPage> level = new ArrayList<>();
+        byte[] previousKey = new byte[0];
         int from = 0;
         do {
             int to = from;
             long size = BoltFormat.HEADER_BYTES;
             while (to < entries.count()) {
-                long entryBytes = BoltFormat.ELEMENT_BYTES + entries.key(to).length + (long) entries.valueSize(to);
+                byte[] key = entries.key(to);
+                if (Arrays.compareUnsigned(previousKey, key) >= 0) {
+                    throw new IllegalArgumentException("key " + to + " of a bucket is empty, repeated or out of order");
+                }
+                long entryBytes = BoltFormat.ELEMENT_BYTES + key.length + (long) entries.valueSize(to);
                 if (to > from && size + entryBytes > PAGE_BYTES) {
                     break;
                 }
                 size += entryBytes;
+                previousKey = key;
                 to++;
             }
             byte[] firstKey = entries.count() == 0 ? new byte[0] : entries.key(from);
@@ -91,9 +100,9 @@ public final class BoltWriter {
         while (from < children.size()) {
             int to = from;
             int size = BoltFormat.HEADER_BYTES;
-            // at least two children, also if long keys overflow the page; otherwise the tree would never narrow to one root
-            while (to < children.size()
-                    && (to - from < 2 || size + BoltFormat.ELEMENT_BYTES + children.get(to).firstKey.length <= PAGE_BYTES)) {
+            // bbolt panics when it rebalances an only child, so a page overflows rather than have one or leave one for the next page
+            while (to < children.size() && (to - from < 2 || to == children.size() - 1
+                    || size + BoltFormat.ELEMENT_BYTES + children.get(to).firstKey.length <= PAGE_BYTES)) {
                 size += BoltFormat.ELEMENT_BYTES + children.get(to).firstKey.length;
                 to++;
             }

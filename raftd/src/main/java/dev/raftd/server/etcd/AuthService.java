@@ -1,5 +1,6 @@
 package dev.raftd.server.etcd;
 
+import dev.raftd.server.bolt.BoltWriter;
 import com.google.protobuf.Message;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
@@ -69,8 +70,7 @@ final class AuthService {
     }
 
     private void addRoleMethods() {
-        addChange("RoleAdd", "role/add", EtcdApi.AuthRoleAddRequest.getDefaultInstance(),
-                request -> new AuthCommand.AddRole(request.getName()));
+        add("RoleAdd", "role/add", Access.ROOT, EtcdApi.AuthRoleAddRequest.getDefaultInstance(), this::addRole);
         add("RoleGet", "role/get", Access.CREDENTIAL, EtcdApi.AuthRoleGetRequest.getDefaultInstance(),
                 (caller, request, reply) -> auth.role(caller, request.getRole(), reply.after(role -> reply.ok(response(role)))));
         add("RoleList", "role/list", Access.ROOT, EtcdApi.AuthRoleListRequest.getDefaultInstance(),
@@ -132,6 +132,16 @@ final class AuthService {
     private void status(Caller caller, EtcdApi.AuthStatusRequest request, Reply<Message> reply) {
         auth.status(caller, reply.after(status -> reply.ok(EtcdApi.AuthStatusResponse.newBuilder().setHeader(headers.now())
                 .setEnabled(status.isEnabled()).setAuthRevision(status.revision()).build())));
+    }
+
+    /// The name is a key in a snapshot for etcd.
+    private void addRole(Caller caller, EtcdApi.AuthRoleAddRequest request, Reply<Message> reply) {
+        if (request.getNameBytes().size() > BoltWriter.KEY_BYTES_MAX) {
+            reply.failed(Failure.notApplied(ErrorCode.BODY_TOO_LARGE,
+                    "the role name has " + request.getNameBytes().size() + " bytes; the limit is " + BoltWriter.KEY_BYTES_MAX));
+        } else {
+            change(caller, new AuthCommand.AddRole(request.getName()), reply);
+        }
     }
 
     /// Unlike etcd, this honours `hashedPassword`; etcd gives such a user the empty password.

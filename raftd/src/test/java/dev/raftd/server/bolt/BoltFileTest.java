@@ -1,5 +1,8 @@
 package dev.raftd.server.bolt;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.ByteOrder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
@@ -49,6 +53,57 @@ class BoltFileTest {
         }
         assertThat(file.size()).isEqualTo(writer.sizeBytes());
         return file.toByteArray();
+    }
+
+    private record Subtree(ByteBuffer firstKey, int height) {}
+
+    /// Checks what bbolt assumes about a tree, and marks its pages.
+    private static Subtree checkTree(ByteBuffer file, int id, BitSet used) {
+        int pages = 1 + file.getInt(id * 4096 + 12);
+        ByteBuffer page = file.slice(id * 4096, pages * 4096).order(ByteOrder.LITTLE_ENDIAN);
+        assertThat(page.getLong(0)).isEqualTo(id);
+        assertThat(used.get(id, id + pages).isEmpty()).isTrue();
+        used.set(id, id + pages);
+        int count = page.getShort(10);
+        boolean isLeaf = page.getShort(8) == BoltFormat.LEAF;
+        assertThat(count).as("elements of page %d", id).isGreaterThanOrEqualTo(isLeaf ? 1 : 2);
+        List<Subtree> children = new ArrayList<>();
+        for (int at = 16; at <= 16 * count; at += 16) {
+            if (!isLeaf) {
+                children.add(checkTree(file, page.getInt(at + 8), used));
+                assertThat(children.getLast())
+                        .isEqualTo(new Subtree(page.slice(at + page.getInt(at), page.getInt(at + 4)), children.getFirst().height));
+            } else if (page.getInt(at) == BoltFormat.IS_BUCKET) {
+                checkTree(file, page.getInt(at + page.getInt(at + 4) + page.getInt(at + 8)), used);
+            }
+        }
+        return isLeaf
+                ? new Subtree(page.slice(16 + page.getInt(20), page.getInt(24)), 0)
+                : new Subtree(children.getFirst().firstKey, children.getFirst().height + 1);
+    }
+
+    /// Long keys give several levels with few entries.
+    @ParameterizedTest
+    @CsvSource({"17, 425, 440", "1004, 1, 70", "1344, 1, 60", "2024, 1, 20", "2025, 1, 20", "5000, 1, 20"})
+    void treesOfAllShapesAreBalancedAndUseEachPageOnce(int keyBytes, int countMin, int countMax) throws IOException {
+        for (int count = countMin; count <= countMax; count++) {
+            Numbers numbers = new Numbers(count, 5_000, keyBytes);
+            ByteBuffer file = ByteBuffer.wrap(write(numbers, new Numbers(1, 3))).order(ByteOrder.LITTLE_ENDIAN);
+            BitSet used = new BitSet();
+            used.set(0, 3);
+            checkTree(file, file.getInt(32), used);
+            assertThat(used.cardinality()).isEqualTo(file.capacity() / 4096).isEqualTo(file.getInt(56));
+            assertHolds(reader(file.array()), "a", numbers);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"b, a", "a, a", "'', a"})
+    void keysThatBboltCouldNotFindAreRefused(String first, String second) {
+        BoltWriter writer = new BoltWriter();
+        writer.add(first, new Numbers(1, 3));
+        writer.add(second, new Numbers(1, 3));
+        assertThatThrownBy(writer::finish).hasMessageContaining("empty, repeated or out of order");
     }
 
     private static BoltReader reader(byte[] file) throws IOException {
