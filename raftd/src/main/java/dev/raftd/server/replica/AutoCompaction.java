@@ -2,11 +2,10 @@ package dev.raftd.server.replica;
 
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.mvcc.Usage;
-import java.util.ArrayDeque;
 
 /// Decides when the leader compacts the store, and at which revision. Confined to the raft loop.
 ///
-/// Old versions are kept for a configured time or number of revisions. If they exceed their size limit or a quarter of the quota, the older
+/// Old versions are kept until their [RetentionSchedule] expires them. If they exceed their size limit or a quarter of the quota, the older
 /// half of the revisions is compacted early. If the store is full, all old versions are compacted. With [ReplicaConfig.FullStore#ALARM],
 /// the quota never triggers a compaction. The limit on the index triggers compactions by the same rules, in both modes.
 ///
@@ -26,18 +25,15 @@ final class AutoCompaction {
     private static final double OVERWRITTEN_FILL_MAX = 0.8;
     private static final long OVERWRITTEN_BYTES_MAX = 64 << 20;
 
-    private record Sample(long tick, long revision) {}
-
     private final ReplicaConfig.StoreLimits limits;
-    private final long sampleTicks;
-    private final ArrayDeque<Sample> samples = new ArrayDeque<>();
+    private final RetentionSchedule schedule;
     private final RecentDeletions deletions;
     private long leaderTerm;
 
     AutoCompaction(ReplicaConfig.StoreLimits limits, long tickMillis) {
         this.limits = limits;
-        sampleTicks = Math.max(1, limits.millis() / tickMillis / SAMPLES);
-        long periodTicks = limits.millis() > 0 ? sampleTicks : Math.max(1, DELETED_MILLIS / tickMillis / SAMPLES);
+        schedule = new RetentionSchedule(limits, tickMillis);
+        long periodTicks = Math.max(1, (limits.millis() > 0 ? limits.millis() : DELETED_MILLIS) / tickMillis / SAMPLES);
         deletions = new RecentDeletions(periodTicks, SAMPLES + 2);
     }
 
@@ -46,6 +42,7 @@ final class AutoCompaction {
     void leads(long term, StoreState store) {
         if (term != leaderTerm) {
             leaderTerm = term;
+            schedule.becameLeader();
             deletions.reset(store, exceedsLimits(store, 0, 0) ? store.usage().oldBytes() : 0);
         }
     }
@@ -53,12 +50,7 @@ final class AutoCompaction {
     /// Records the current revision. Every member does this, because any member may become the leader.
     void ticked(long tick, long revision) {
         deletions.ticked(tick);
-        if (limits.millis() > 0 && (samples.isEmpty() || tick - samples.getLast().tick >= sampleTicks)) {
-            samples.add(new Sample(tick, revision));
-            if (samples.size() > SAMPLES + 1) {
-                samples.removeFirst();
-            }
-        }
+        schedule.ticked(tick, revision);
     }
 
     /// The revision at which to compact now, 0 for none.
@@ -77,13 +69,7 @@ final class AutoCompaction {
         double fill = Math.max(fill(store.usage().bytes(), store.quotaBytes()), fill(store.usage().indexBytes(), indexMax));
         boolean tooLarge = exceedsLimits(store, fill < DELETED_FILL_MAX ? deletions.bytes() : 0,
                 fill < OVERWRITTEN_FILL_MAX ? OVERWRITTEN_BYTES_MAX : 0);
-        long target = tooLarge ? compacted + (revision - compacted + 1) / 2 : 0;
-        if (limits.revisions() > 0 && revision - compacted > limits.revisions() + limits.revisions() / SAMPLES) {
-            target = Math.max(target, revision - limits.revisions());
-        }
-        if (samples.size() > SAMPLES) {
-            target = Math.max(target, samples.getFirst().revision);
-        }
+        long target = Math.max(schedule.expired(), tooLarge ? compacted + (revision - compacted + 1) / 2 : 0);
         return target > compacted ? target : 0;
     }
 

@@ -1,5 +1,7 @@
 package dev.raftd.server.replica;
 
+import java.util.StringJoiner;
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
@@ -39,31 +41,51 @@ class AutoCompactionTest {
         apply(new Command.Announce(1, "name", "http://c", bytes));
     }
 
-    @Test
-    void versionsAreKeptForTheConfiguredTime() {
-        AutoCompaction compaction = new AutoCompaction(new ReplicaConfig.StoreLimits(10_000, 0, 0), TICK_MILLIS);
-        for (int tick = 1; tick <= 250; tick++) {
+    /// Writes one revision per tick, and returns each compaction as `TICK:REVISIONS KEPT`.
+    private String compactions(ReplicaConfig.StoreLimits limits, long tickMillis, int ticks) {
+        AutoCompaction compaction = new AutoCompaction(limits, tickMillis);
+        StringJoiner all = new StringJoiner(" ");
+        for (int tick = 0; tick <= ticks; tick++) {
             put(1);
             compaction.ticked(tick, store.publish().revision());
             long due = compaction.due(store.publish());
             if (due > 0) {
-                // tick 1 created revision 2
-                assertThat(due).as("at tick %d", tick).isBetween(tick + 1 - 110L, tick + 1 - 100L);
+                all.add(tick + ":" + (store.publish().revision() - due));
                 apply(new Command.Compact(due));
             }
         }
-        assertThat(store.publish().position().compacted()).isBetween(140L, 151L);
+        return all.toString();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PT10S, 100, 350, 100:100 200:110 300:110", "PT1H, 60000, 190, 60:60 120:66 180:66",
+            "PT24H, 60000, 1570, 1440:1440 1500:1446 1560:1446", "PT1.9S, 100, 45, 20:20 40:22", "PT0.001S, 100, 3, 1:1 3:2"})
+    void aRetentionByTimeCompactsOncePerPeriodAndAtLeastHourly(Duration retention, long tickMillis, int ticks, String expected) {
+        assertThat(compactions(new ReplicaConfig.StoreLimits(retention.toMillis(), 0, 0), tickMillis, ticks)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 300:1 600:1 900:1", "290, 300:290 600:290 900:290", "700, 900:700"})
+    void aRetentionByRevisionCompactsEveryFiveMinutes(long revisions, String expected) {
+        assertThat(compactions(new ReplicaConfig.StoreLimits(0, revisions, 0), 1_000, 1_000)).isEqualTo(expected);
     }
 
     @Test
-    void theConfiguredNumberOfRevisionsIsKept() {
-        AutoCompaction compaction = new AutoCompaction(new ReplicaConfig.StoreLimits(0, 50, 0), TICK_MILLIS);
-        for (int i = 0; i < 55; i++) {
-            assertThat(compaction.due(store.publish())).isZero();
+    void theDefaultRetentionCompactsInSmallSteps() {
+        assertThat(compactions(new ReplicaConfig.StoreLimits(600_000, 0, 128 << 20, 0, ReplicaConfig.FullStore.COMPACT), 1_000, 750))
+                .isEqualTo("600:600 660:600 720:600");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1, 0", "300000, 0, 2"})
+    void aNewLeaderCatchesUpOnlyWithARetentionByTime(long millis, long revisions, long expected) {
+        AutoCompaction compaction = new AutoCompaction(new ReplicaConfig.StoreLimits(millis, revisions, 0), 1_000);
+        for (int tick = 0; tick < 400; tick++) {
             put(1);
+            compaction.ticked(tick, store.publish().revision());
         }
-        put(1);
-        assertThat(compaction.due(store.publish())).isEqualTo(store.publish().revision() - 50);
+        compaction.leads(2, store.publish());
+        assertThat(compaction.due(store.publish())).isEqualTo(expected);
     }
 
     @Test

@@ -155,6 +155,8 @@ final class ReplicatedUsersTest {
         for (int i = 0; i < 20; i++) {
             assertApplied(send(1, "root", put("a")));
         }
+        assertThat(cluster.store(1).position().compacted()).isZero();
+        cluster.tick((int) (300_000 / TestCluster.TICK_MILLIS));
         assertThat(cluster.store(1).position().compacted()).isGreaterThan(10);
     }
 
