@@ -24,26 +24,13 @@ final class EtcdMetrics {
     /// @param name      etcd's name, without the suffix `_total`
     /// @param source    raftd's name, also without this suffix
     /// @param counter   whether to export a gauge as a counter
-    /// @param peerLabel etcd's name for the label `peer`, empty to drop it
-    private record Alias(String name, String source, boolean counter, String peerLabel) {
+    private record Alias(String name, String source, boolean counter) {
         static Alias of(String name, String source) {
-            return new Alias(name, source, false, "");
+            return new Alias(name, source, false);
         }
 
         static Alias counter(String name, String source) {
-            return new Alias(name, source, true, "");
-        }
-
-        Alias withPeerLabel(String label) {
-            return new Alias(name, source, counter, label);
-        }
-
-        Labels labels(Labels before, String self) {
-            if (peerLabel.isEmpty()) {
-                return Labels.EMPTY;
-            }
-            Labels peer = Labels.of(peerLabel, hex(Long.parseUnsignedLong(before.get(PEER))));
-            return peerLabel.equals("Remote") ? peer.add("Local", self) : peer;
+            return new Alias(name, source, true);
         }
     }
 
@@ -61,7 +48,7 @@ final class EtcdMetrics {
             Alias.counter("etcd_server_proposals_applied", "raftd_applied_index"),
             Alias.of("etcd_server_proposals_pending", "raftd_writes_waiting"),
             Alias.counter("etcd_server_proposals_failed", "raftd_writes_failed"),
-            Alias.of("etcd_server_quota_backend_bytes", "raftd_store_quota_bytes"),
+            Alias.of("etcd_server_quota_backend_bytes", "raftd_store_effective_quota_bytes"),
             Alias.of("etcd_mvcc_db_total_size_in_bytes", "raftd_store_bytes"),
             Alias.of("etcd_mvcc_db_total_size_in_use_in_bytes", "raftd_store_bytes"),
             Alias.counter("etcd_mvcc_put", "raftd_store_puts"),
@@ -69,8 +56,9 @@ final class EtcdMetrics {
             Alias.counter("etcd_debugging_mvcc_keys", "raftd_store_keys"),
             Alias.counter("etcd_debugging_mvcc_watcher", "raftd_watches"),
             Alias.of("etcd_disk_wal_fsync_duration_seconds", "raftd_log_sync_duration_seconds"),
-            Alias.of("etcd_network_peer_round_trip_time_seconds", "raftd_peer_round_trip_duration_seconds").withPeerLabel("To"),
-            Alias.of("etcd_network_active_peers", "raftd_peer_connected").withPeerLabel("Remote"));
+            // the log also holds the store's values, so its sync is the store's commit
+            Alias.of("etcd_disk_backend_commit_duration_seconds", "raftd_log_sync_duration_seconds"),
+            Alias.of("etcd_network_active_peers", "raftd_peer_connected"));
 
     private final String self;
     private final List<MetricSnapshot> constants;
@@ -106,14 +94,19 @@ final class EtcdMetrics {
         MetricMetadata metadata = new MetricMetadata(alias.name, source.getMetadata().getHelp());
         if (source instanceof HistogramSnapshot histogram) {
             return new HistogramSnapshot(metadata, points(histogram.getDataPoints(), p -> new HistogramDataPointSnapshot(
-                    p.getClassicBuckets(), p.getSum(), alias.labels(p.getLabels(), self), p.getExemplars(),
+                    p.getClassicBuckets(), p.getSum(), labels(p), p.getExemplars(),
                     p.getCreatedTimestampMillis())));
         }
         return alias.counter
                 ? new CounterSnapshot(metadata, points(source.getDataPoints(),
-                        p -> new CounterDataPointSnapshot(value(p), alias.labels(p.getLabels(), self), null, 0)))
+                        p -> new CounterDataPointSnapshot(value(p), labels(p), null, 0)))
                 : new GaugeSnapshot(metadata, points(source.getDataPoints(),
-                        p -> new GaugeDataPointSnapshot(value(p), alias.labels(p.getLabels(), self), null)));
+                        p -> new GaugeDataPointSnapshot(value(p), labels(p), null)));
+    }
+
+    private Labels labels(DataPointSnapshot point) {
+        String peer = point.getLabels().get(PEER);
+        return peer == null ? Labels.EMPTY : Labels.of("Local", self, "Remote", hex(Long.parseUnsignedLong(peer)));
     }
 
     private static <P extends DataPointSnapshot, R> List<R> points(List<P> points, Function<P, R> renamed) {

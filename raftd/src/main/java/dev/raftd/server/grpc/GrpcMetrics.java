@@ -17,10 +17,15 @@ import org.jspecify.annotations.Nullable;
 final class GrpcMetrics {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final String[] METHOD_LABELS = {"grpc_type", "grpc_service", "grpc_method"};
+    /// These wait for other clients, so etcd's rule for slow requests would fire on a healthy cluster.
+    private static final Set<String> UNTIMED = Set.of("/v3lockpb.Lock/Lock", "/v3electionpb.Election/Campaign");
+    /// For calls that are no gRPC calls in etcd, such as those that a member forwards to the leader.
+    static final MethodMetrics UNEXPORTED = new GrpcMetrics(new PrometheusRegistry(), Set.of("")).of("");
 
     /// The counters of one method. They start at zero, because a rate over a counter that appears with its first event misses that event.
     final class MethodMetrics {
         private final String[] labels;
+        private final boolean isTimed;
         private final CounterDataPoint startedCalls;
         private final CounterDataPoint receivedCount;
         private final CounterDataPoint sentCount;
@@ -29,6 +34,7 @@ final class GrpcMetrics {
 
         private MethodMetrics(String path) {
             labels = new String[]{type(path), GrpcRouter.service(path), GrpcRouter.method(path)};
+            isTimed = !UNTIMED.contains(path);
             startedCalls = started.labelValues(labels);
             receivedCount = receivedMessages.labelValues(labels);
             sentCount = sentMessages.labelValues(labels);
@@ -52,6 +58,9 @@ final class GrpcMetrics {
 
         void ended(GrpcStatus.GrpcCode code, long nanos) {
             handledByCode.get(code.number()).inc();
+            if (!isTimed) {
+                return;
+            }
             DistributionDataPoint point = durations;
             if (point == null) {
                 point = seconds.labelValues(labels);
@@ -83,7 +92,8 @@ final class GrpcMetrics {
                 .help("Duration of gRPC calls")
                 .labelNames(METHOD_LABELS)
                 .classicOnly()
-                .classicUpperBounds(0.0001, 0.0002, 0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10)
+                // 0.15 is the threshold of etcd's alert rule
+                .classicUpperBounds(0.0001, 0.0002, 0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.15, 0.2, 0.5, 1, 2, 5, 10)
                 .withoutExemplars()
                 .register(registry);
         paths.forEach(path -> methods.put(path, new MethodMetrics(path)));

@@ -31,7 +31,7 @@ public final class GrpcServer implements ClientServer.Http2 {
     ///
     /// @param json the methods by request path
     public List<Route> gateway(Map<String, JsonMethod> json) {
-        return new JsonGateway(router, context.gate()).routes(json);
+        return new JsonGateway(router, metrics, context.gate()).routes(json);
     }
 
     ServerContext context() {

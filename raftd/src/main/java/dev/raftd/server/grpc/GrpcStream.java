@@ -1,5 +1,6 @@
 package dev.raftd.server.grpc;
 
+import dev.raftd.server.net.ListenerRole;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
@@ -102,7 +103,7 @@ final class GrpcStream implements GrpcCall {
             }
             GrpcRoute route = grpc.router().find(path, caller);
             scheduleDeadline();
-            metrics = grpc.metrics().of(path);
+            metrics = caller.listener() == ListenerRole.PEERS ? GrpcMetrics.UNEXPORTED : grpc.metrics().of(path);
             metrics.started();
             Caller admitted = server.gate().admission().tryAdmit(caller, route.access());
             if (admitted != null) {

@@ -50,11 +50,13 @@ final class JsonGateway {
     private static final String CERTIFICATE_IGNORED = "CommonName of client sending a request against gateway will be ignored and not used as expected\n";
 
     private final GrpcRouter router;
+    private final GrpcMetrics grpcMetrics;
     private final RequestMemory memory;
     private final Admission admission;
 
-    JsonGateway(GrpcRouter router, Gate gate) {
+    JsonGateway(GrpcRouter router, GrpcMetrics grpcMetrics, Gate gate) {
         this.router = router;
+        this.grpcMetrics = grpcMetrics;
         memory = gate.memory();
         admission = gate.admission();
     }
@@ -90,6 +92,7 @@ final class JsonGateway {
         JsonCall call = method.streaming() ? new StreamCall(method, request, exchange) : new UnaryCall(method, request, exchange);
         if (isOwnApi) {
             call.caller = exchange.caller();
+            call.metrics = GrpcMetrics.UNEXPORTED;
         }
         try {
             GrpcRoute route = router.find(method.grpcPath(), call.caller);
@@ -131,18 +134,27 @@ final class JsonGateway {
         try {
             requireFewElements(body);
             List<byte[]> messages = messages(call.method, new String(body, StandardCharsets.UTF_8));
+            call.countStart();
             call.caller = admitted;
             GrpcHandler handler = method.open(call);
             call.handler = handler;
             call.exchange.onDisconnect(call::disconnected);
             for (byte[] message : messages) {
+                call.metrics.received(message.length);
                 handler.message(message);
             }
             handler.halfClosed();
         } catch (InvalidProtocolBufferException e) {
+            if (!call.isStartCounted) {
+                // etcd's gateway makes no call for invalid JSON
+                call.metrics = GrpcMetrics.UNEXPORTED;
+            }
             call.end(new GrpcStatus(GrpcStatus.GrpcCode.INVALID_ARGUMENT, e.getMessage()));
         } catch (GrpcException e) {
             call.end(e.status());
+        } catch (RuntimeException e) {
+            call.countEnd(GrpcStatus.INTERNAL_ERROR);
+            throw e;
         }
     }
 
@@ -205,12 +217,32 @@ final class JsonGateway {
         GrpcHandler handler;
         /// Whether the response is complete or has failed.
         boolean ended;
+        GrpcMetrics.MethodMetrics metrics;
+        private final long startNanos = System.nanoTime();
+        private boolean isStartCounted;
+        private boolean isEndCounted;
 
         JsonCall(JsonMethod method, ClientRequest request, Exchange exchange) {
             this.method = method;
             headers = request.headers();
             this.exchange = exchange;
             caller = exchange.caller().with(Credential.ofMetadata(this::metadata, null));
+            metrics = grpcMetrics.of(method.grpcPath());
+        }
+
+        final void countStart() {
+            if (!isStartCounted) {
+                isStartCounted = true;
+                metrics.started();
+            }
+        }
+
+        final void countEnd(GrpcStatus status) {
+            countStart();
+            if (!isEndCounted) {
+                isEndCounted = true;
+                metrics.ended(status.code(), System.nanoTime() - startNanos);
+            }
         }
 
         /// JSON clients send gRPC's `token` metadata in the header `Authorization`, and other metadata with a prefix.
@@ -241,13 +273,16 @@ final class JsonGateway {
             handler = null;
             exchange.respond(JsonBodies.MEDIA_TYPE, body, failure -> {
                 ended = failure == null;
+                if (ended) {
+                    countEnd(GrpcStatus.OK);
+                }
                 done.accept(GrpcStatus.of(failure));
             });
         }
 
         @Override
         public MessageOutput messages(StreamedResponse out) {
-            return JsonMessages.output(out, method.streaming());
+            return JsonMessages.output(out, method.streaming(), metrics::sent);
         }
 
         @Override
@@ -296,7 +331,9 @@ final class JsonGateway {
                 }
                 ended = true;
                 handler = null;
+                countEnd(status);
                 if (status.code() == GrpcStatus.GrpcCode.OK && message != null) {
+                    metrics.sent(message.getSerializedSize());
                     write(message);
                 } else {
                     fail(exchange, status);
@@ -325,7 +362,10 @@ final class JsonGateway {
 
         @Override
         public void send(MessageLite message) {
-            execute(() -> write(JsonMessages.line(message)));
+            execute(() -> {
+                metrics.sent(message.getSerializedSize());
+                write(JsonMessages.line(message));
+            });
         }
 
         @Override
@@ -375,6 +415,7 @@ final class JsonGateway {
                 }
                 ended = true;
                 handler = null;
+                countEnd(status);
                 HttpResponseStatus http = HttpResponseStatus.valueOf(httpStatus(status.code()));
                 StreamOutput output = ensureStarted(http);
                 if (closed) {

@@ -1,5 +1,6 @@
 package dev.raftd.server.grpc;
 
+import java.util.function.IntConsumer;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonRawValue;
 import com.fasterxml.jackson.core.JsonFactory;
@@ -72,12 +73,14 @@ final class JsonMessages {
     }
 
     /// @param asLines whether the method is a stream
-    static MessageOutput output(StreamedResponse response, boolean asLines) {
+    /// @param sent    receives the approximate size of each message as protobuf
+    static MessageOutput output(StreamedResponse response, boolean asLines, IntConsumer sent) {
         return new MessageOutput() {
             @Override
             public void send(Message message) {
                 response.pace();
                 response.write(asLines ? line(message) : body(message));
+                sent.accept(message.getSerializedSize());
             }
 
             @Override
@@ -90,6 +93,7 @@ final class JsonMessages {
                     Fields fields = new Fields(response, json);
                     message.describe(fields);
                     fields.end();
+                    sent.accept(Math.clamp(fields.bytes, 0, Integer.MAX_VALUE));
                 } catch (IOException e) {
                     throw new UncheckedIOException("writing to memory cannot fail", e);
                 }
@@ -100,6 +104,7 @@ final class JsonMessages {
     private static final class Fields implements LargeMessage.FieldWriter {
         private final StreamedResponse response;
         private final JsonGenerator json;
+        private long bytes;
 
         Fields(StreamedResponse response, JsonGenerator json) {
             this.response = response;
@@ -125,6 +130,7 @@ final class JsonMessages {
 
         @Override
         public void fields(Message part) {
+            bytes += part.getSerializedSize();
             encode(() -> {
                 endArray();
                 try (JsonParser printed = PARSERS.createParser(print(part))) {
@@ -138,6 +144,7 @@ final class JsonMessages {
 
         @Override
         public void element(Descriptors.FieldDescriptor field, Message value) {
+            bytes += value.getSerializedSize();
             response.pace();
             encode(() -> {
                 name(field);

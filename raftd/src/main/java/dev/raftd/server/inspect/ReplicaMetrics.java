@@ -1,5 +1,7 @@
 package dev.raftd.server.inspect;
 
+import dev.raftd.server.kv.StoreState;
+import dev.raftd.api.Capacity;
 import dev.raftd.api.StatusResponse.DiskStatus;
 import dev.raftd.api.StatusResponse.ScrubStatus;
 import dev.raftd.recording.FlightRecorder;
@@ -15,6 +17,8 @@ import java.util.function.Supplier;
 /// Exports a replica's counters and state as metrics, which are read on each scrape.
 final class ReplicaMetrics {
     private static final double NANOS = 1e9;
+    /// Below this share of the index limit, the keys say too little about how the store will grow.
+    private static final double INDEX_RATIO_MIN = 1.0 / 16;
 
     private final PrometheusRegistry registry;
     private final Supplier<Observation> replica;
@@ -87,11 +91,28 @@ final class ReplicaMetrics {
         gauge("raftd_store_keys", "Number of keys", () -> replica.get().view().store().usage().keys());
         gauge("raftd_store_quota_bytes", "Size above which the store accepts no more data, 0 for no limit",
                 () -> replica.get().view().store().quotaBytes());
+        gauge("raftd_store_effective_quota_bytes",
+                "Size at which the store reaches its quota or, at its current mix of keys and values, its index limit",
+                () -> effectiveQuota(replica.get(), instruments.alarms()));
         gauge("raftd_watches", "Client watches on this member", () -> replica.get().clients().watches().count());
         gauge("raftd_watches_behind", "Watches whose clients have not accepted all changes yet",
                 () -> replica.get().clients().watches().behind());
         GaugeWithCallback.builder().name("raftd_alarm").help("1 for each active alarm").labelNames("code")
                 .callback(callback -> instruments.alarms().list().forEach(alarm -> callback.call(1, alarm.code()))).register(registry);
+    }
+
+    /// etcd's alert rules compare the size with one limit, so this combines the two.
+    private static double effectiveQuota(Observation member, Alarms alarms) {
+        StoreState store = member.view().store();
+        double quota = store.quotaBytes() == 0 ? Double.POSITIVE_INFINITY : (double) store.quotaBytes();
+        if (store.isAtQuota() && !store.spaceAlarm() && alarms.list().stream().anyMatch(alarm -> alarm.code().equals("store_full"))) {
+            // a small store rejects puts well below the rule's 95 % of its quota
+            quota = (double) StoreState.fullBytes(store.quotaBytes());
+        }
+        Capacity.LimitUse index = member.capacity().index();
+        return index.ratio() < INDEX_RATIO_MIN
+                ? quota
+                : Math.min(quota, Math.rint((double) store.usage().bytes() / index.usedBytes() * StoreState.fullBytes(index.limitBytes())));
     }
 
     private void registerLog() {

@@ -1,5 +1,6 @@
 package dev.raftd.server.transport;
 
+import java.util.function.DoubleConsumer;
 import dev.raftd.api.Evidence.Descriptors;
 import dev.raftd.server.inspect.OpenFiles;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -12,11 +13,14 @@ import org.jspecify.annotations.Nullable;
 /// close it.
 final class EchoConnection implements EchoProbe.Echoes {
     private final PeerLinkContext context;
+    private final DoubleConsumer recordSeconds;
     private final ReentrantLock writing = new ReentrantLock();
     private volatile @Nullable PeerExchange exchange;
 
-    EchoConnection(PeerLinkContext context) {
+    /// @param recordSeconds receives the duration of each answered request, for the metrics
+    EchoConnection(PeerLinkContext context, DoubleConsumer recordSeconds) {
         this.context = context;
+        this.recordSeconds = recordSeconds;
     }
 
     @Override
@@ -34,6 +38,7 @@ final class EchoConnection implements EchoProbe.Echoes {
             if (status != HttpResponseStatus.OK.code()) {
                 throw new EchoProbe.RejectedException(status);
             }
+            recordSeconds.accept((System.nanoTime() - startNanos) / 1e9);
             return PeerLink.millisSince(startNanos);
         } catch (IOException e) {
             close();

@@ -75,7 +75,8 @@ final class PeerLink {
         queue = new SendQueue(context.limits().queue().messagesMax(), context.limits().queue().bytesMax());
         snapshots = new SnapshotSender(context);
         timer = new ConnectTimer(context.dialer(), context.url(), context.metrics().roundTrips(context.name()));
-        echoes = new EchoProbe(new EchoConnection(context), new EchoConnection(context), context.url().isSecure(), this::isUnanswered);
+        echoes = new EchoProbe(new EchoConnection(context, context.metrics().echoes(context.peer())), new EchoConnection(context, _ -> {}),
+                context.url().isSecure(), this::isUnanswered);
     }
 
     void start() {

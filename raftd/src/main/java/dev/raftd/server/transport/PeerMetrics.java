@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleConsumer;
+import java.util.stream.DoubleStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +21,8 @@ final class PeerMetrics {
     static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final double ROUND_TRIP_SECONDS_MIN = 0.000_031_25;
     private static final int ROUND_TRIP_BUCKETS = 16;
+    /// The threshold of etcd's alert rule. Without a bucket that ends there, the rule would fire from 0.128 on.
+    private static final double SLOW_ECHO_SECONDS = 0.15;
 
     private record PeerCounters(CounterDataPoint sentFailures, CounterDataPoint sentBytes, CounterDataPoint receivedBytes) {}
 
@@ -28,6 +31,7 @@ final class PeerMetrics {
     private final Counter dropped;
     private final Counter snapshots;
     private final Histogram roundTrips;
+    private final Histogram echoes;
     private final Counter sentFailures;
     private final Counter sentBytesByPeer;
     private final Counter receivedBytesByPeer;
@@ -54,6 +58,11 @@ final class PeerMetrics {
                 .help("Time to open a TCP connection to a member, which takes one round trip").labelNames("peer").classicOnly()
                 .classicExponentialUpperBounds(ROUND_TRIP_SECONDS_MIN, 2, ROUND_TRIP_BUCKETS).withoutExemplars().register(registry);
         // etcd's alert rules and dashboards group these by member
+        DoubleStream bounds = DoubleStream.iterate(ROUND_TRIP_SECONDS_MIN, bound -> 2 * bound).limit(ROUND_TRIP_BUCKETS);
+        echoes = Histogram.builder().name("etcd_network_peer_round_trip_time_seconds").help("Time until a member answered a probe")
+                .labelNames("To").classicOnly()
+                .classicUpperBounds(DoubleStream.concat(bounds, DoubleStream.of(SLOW_ECHO_SECONDS)).sorted().toArray())
+                .withoutExemplars().register(registry);
         sentFailures = counter(registry, "etcd_network_peer_sent_failures", "Messages that could not be sent to a member", "To");
         sentBytesByPeer = counter(registry, "etcd_network_peer_sent_bytes", "Size of the frames sent to a member", "To");
         receivedBytesByPeer = counter(registry, "etcd_network_peer_received_bytes", "Size of the frames received from a member", "From");
@@ -74,6 +83,11 @@ final class PeerMetrics {
 
     DoubleConsumer roundTrips(String peer) {
         return roundTrips.labelValues(peer)::observe;
+    }
+
+    /// Unlike [#roundTrips], these include the delay of a proxy, and omit a member that is down.
+    DoubleConsumer echoes(long peer) {
+        return echoes.labelValues(Long.toHexString(peer))::observe;
     }
 
     private static Counter counter(PrometheusRegistry registry, String name, String help, String... labels) {

@@ -30,8 +30,9 @@ final class EtcdMetricsTest {
         Counter.builder().name("raftd_store_puts").help("h").register(registry).inc(2);
         Counter.builder().name("raftd_store_deletes").help("h").register(registry).inc(4);
 
-        Histogram.builder().name("raftd_peer_round_trip_duration_seconds").help("h").labelNames("peer").classicOnly()
-                .classicUpperBounds(0.1, 1).register(registry).labelValues("255").observe(0.5);
+        Gauge.builder().name("raftd_store_effective_quota_bytes").help("h").register(registry).set(9);
+        Histogram.builder().name("raftd_log_sync_duration_seconds").help("h").classicOnly().classicUpperBounds(0.1, 1).register(registry)
+                .observe(0.5);
         assertThat(text().lines()).contains(
                 "etcd_server_has_leader 1.0",
                 "etcd_mvcc_put_total 2.0",
@@ -40,8 +41,9 @@ final class EtcdMetricsTest {
                 "etcd_network_active_peers{Local=\"ab\",Remote=\"ff\"} 1.0",
                 "etcd_server_leader_changes_seen_total 3.0",
 
-                "etcd_network_peer_round_trip_time_seconds_bucket{To=\"ff\",le=\"0.1\"} 0",
-                "etcd_network_peer_round_trip_time_seconds_bucket{To=\"ff\",le=\"1.0\"} 1",
+                "etcd_server_quota_backend_bytes 9.0",
+                "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"0.1\"} 0",
+                "etcd_disk_backend_commit_duration_seconds_bucket{le=\"1.0\"} 1",
                 "etcd_server_id{server_id=\"ab\"} 1.0",
                 "etcd_cluster_version{cluster_version=\"3.6\"} 1.0");
     }

@@ -162,6 +162,67 @@ final class JsonGatewayTest extends ServerTest {
         assertThat(ask("GET /debug/vars").body()).isEqualTo("{}");
     }
 
+    /// The sum of a method's series that contain the text.
+    private long metric(String name, String method, String text) throws IOException {
+        return (long) ask("GET /metrics").body().lines()
+                .filter(line -> line.startsWith("grpc_server_" + name + "{") && line.contains("method=\"" + method + "\"")
+                        && line.contains(text))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ')))).sum();
+    }
+
+    private void awaitOneCall(String method, String code, int responses) throws IOException {
+        assertThat(metric("started_total", method, "")).isOne();
+        while (metric("handled_total", method, "") == 0) {
+            assertThat(Thread.currentThread().isInterrupted()).as("timeout while waiting for the end of %s", method).isFalse();
+        }
+        assertThat(metric("handled_total", method, "")).isOne();
+        assertThat(metric("handled_total", method, "\"" + code + "\"")).isOne();
+        assertThat(metric("msg_received_total", method, "")).isOne();
+        assertThat(metric("msg_sent_total", method, "")).isEqualTo(responses);
+    }
+
+    @Test
+    void callsCountAsGrpcCallsUnlessTheirJsonIsInvalid() throws IOException {
+        assertThat(ask("POST /v3/kv/put", "{\"key\":7").status()).isEqualTo(400);
+        post("/v3/kv/put", putOfZeros(1 << 20));
+        awaitOneCall("Put", "OK", 1);
+        post("/v3beta/kv/range", "{\"key\":\"aw==\"}");
+        awaitOneCall("Range", "OK", 1);
+        try (RawClient client = new RawClient(port)) {
+            client.send(RawClient.request("POST /v3/watch", "{\"create_request\":{\"key\":\"aw==\"}}")).until("created");
+            assertThat(metric("handled_total", "Watch", "")).isZero();
+        }
+        awaitOneCall("Watch", "Canceled", 1);
+        requests.leader = 0;
+        RawClient.ask(port, "POST /v3/lease/leases HTTP/1.1\r\nHost: localhost\r\nhasleader: true\r\n\r\n");
+        awaitOneCall("LeaseLeases", "Unavailable", 0);
+    }
+
+    @Test
+    void durationsHaveABoundAtEtcdsThresholdAndOmitTheWaitForALock() throws IOException {
+        post("/v3/kv/put", putOfZeros(1));
+        post("/v3/lock/lock", "{\"name\":\"bA==\"}");
+        awaitOneCall("Lock", "OK", 1);
+        assertThat(metric("handling_seconds_count", "Lock", "")).isZero();
+        assertThat(metric("handling_seconds_count", "Put", "")).isOne();
+        assertThat(ask("GET /metrics").body()).contains("grpc_type=\"unary\",le=\"0.15\"");
+    }
+
+    @Test
+    void aForwardedCallCountsOnlyOnTheMemberThatWasAsked() throws IOException {
+        try (TestPeer leader = new TestPeer(1, server)) {
+            atFollower(leader.url(), follower -> assertThat(
+                    RawClient.ask(follower, RawClient.request("POST /v3/lease/timetolive", "{\"ID\":5}")).status()).isEqualTo(200));
+        }
+        assertThat(metric("started_total", "LeaseTimeToLive", "")).isZero();
+    }
+
+    @Test
+    void aRoleNameThatEtcdCannotStoreIsRejected() throws IOException {
+        post("/v3/auth/role/add", "{\"name\":\"" + "r".repeat(32_768) + "\"}");
+        assertThat(ask("POST /v3/auth/role/add", "{\"name\":\"" + "r".repeat(32_769) + "\"}").body()).contains("request is too large");
+    }
+
     // requests that the leader serves
 
     private interface Asked {

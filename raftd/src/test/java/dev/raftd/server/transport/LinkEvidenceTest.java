@@ -1,5 +1,9 @@
 package dev.raftd.server.transport;
 
+import org.junit.jupiter.api.Timeout;
+import java.net.ServerSocket;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import java.net.InetAddress;
 import static dev.raftd.server.transport.HttpTransportTest.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.DOUBLE;
@@ -113,6 +117,28 @@ class LinkEvidenceTest {
         List<Double> seconds = new ArrayList<>();
         new ConnectTimer(new PeerDialer(), PeerUrl.get("http://127.0.0.1:1"), seconds::add).measure();
         assertThat(seconds).singleElement(DOUBLE).isPositive();
+    }
+
+    /// A port that only accepts connections stands for a proxy, or for a process that hangs.
+    @Test
+    @Timeout(TestPeer.WAIT_SECONDS)
+    void etcdsRoundTripsCountOnlyAnswersOfThePeer() throws Exception {
+        try (TestPeer a = new TestPeer(1);
+                TestPeer b = new TestPeer(2);
+                ServerSocket mute = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            b.transport.members(Map.of(1L, a.url(), 2L, b.url()));
+            a.transport.members(Map.of(1L, a.url(), 2L, b.url(), 3L, "http://127.0.0.1:" + mute.getLocalPort()));
+            String etcds = "etcd_network_peer_round_trip_time_seconds";
+            while (samples(a, etcds, "2") == 0 || samples(a, "raftd_peer_round_trip_duration_seconds", "3") == 0) {
+                Thread.sleep(10);
+            }
+            assertThat(samples(a, etcds, "3")).isZero();
+        }
+    }
+
+    private static long samples(TestPeer at, String histogram, String peer) {
+        return ((HistogramSnapshot) at.registry.scrape(histogram::equals).get(0)).getDataPoints().stream()
+                .filter(point -> point.getLabels().getValue(0).equals(peer)).mapToLong(point -> point.getCount()).sum();
     }
 
     /// A file whose second half cannot be read until the test allows it.
