@@ -1,5 +1,9 @@
 package dev.raftd.s3;
 
+import java.util.Map;
+import dev.raftd.server.settings.ArchiveAccess;
+import dev.raftd.server.archive.ArchiveTarget;
+import dev.raftd.server.archive.S3PodIdentity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -88,6 +92,34 @@ final class S3WebIdentityTest {
             }
         }
         assertThat(sts.requests).hasValue(1);
+    }
+
+    @Test
+    void variablesOfPodIdentityAreEnough() throws Exception {
+        Map<String, String> variables = Map.of("AWS_ENDPOINT_URL_S3", s3.url().toString(), "AWS_REGION", StrictS3Server.REGION,
+                S3PodIdentity.URL, sts.role().endpoint() + StsServer.AGENT_PATH, S3PodIdentity.TOKEN_FILE,
+                sts.role().tokenFile().toString());
+        try (ArchiveTarget archive = new ArchiveAccess(_ -> "", variables).open("--backup-to", "s3://backups")) {
+            assertThat(archive.create("file", new byte[1])).isTrue();
+        }
+    }
+
+    @Test
+    void podIdentityRenewsItsKeysAndQuotesNoSecret() throws IOException {
+        S3Credentials.KeySource pod = S3PodIdentity.keys(sts.role().endpoint().resolve(StsServer.AGENT_PATH), sts.role().tokenFile(), "",
+                () -> START.plus(Duration.ofMinutes(minute)));
+        S3Credentials first = pod.current();
+        sts.rotateToken();
+        minute = 30;
+        assertThat(pod.current()).isNotEqualTo(first);
+        minute = 90;
+        for (String token : List.of(StsServer.SECRET, StsServer.SECRET + "\nsecond line")) {
+            Files.writeString(sts.role().tokenFile(), token);
+            assertThatThrownBy(pod::current).hasMessageContaining("token").hasMessageNotContaining(StsServer.SECRET);
+        }
+        sts.rotateToken();
+        sts.fault = S3Fault.page(200, "{\"SecretAccessKey\": " + StsServer.SECRET);
+        assertThatThrownBy(pod::current).hasMessageContaining("no valid keys").hasMessageNotContaining(StsServer.SECRET);
     }
 
     @Test

@@ -21,11 +21,13 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// An STS server on loopback. For the newest token, it issues keys of one hour that a [StrictS3Server] accepts. Thread-safe.
+/// An STS server on loopback. For the newest token, it issues keys of one hour that a [StrictS3Server] accepts.
+/// It also serves as the agent of EKS Pod Identity. Thread-safe.
 public final class StsServer implements AutoCloseable {
     /// A part of every token and secret key.
     public static final String SECRET = "hunter2";
     static final String ROLE = "arn:aws:iam::111122223333:role/raftd";
+    static final String AGENT_PATH = "/v1/credentials";
     private static final String SESSION = "member+1@paris";
 
     final AtomicInteger requests = new AtomicInteger();
@@ -67,7 +69,7 @@ public final class StsServer implements AutoCloseable {
         ReceivedRequest request = new ReceivedRequest(exchange);
         requests.incrementAndGet();
         try {
-            fault.apply(() -> assumeRole(request)).send(exchange);
+            fault.apply(() -> request.path().equals(AGENT_PATH) ? podKeys(request) : assumeRole(request)).send(exchange);
         } catch (Exception e) {
             throw new IOException("closes the connection", e);
         }
@@ -84,11 +86,26 @@ public final class StsServer implements AutoCloseable {
         if (!token.equals(given)) {
             return error("ExpiredTokenException", given + " has expired");
         }
-        S3Credentials keys = new S3Credentials("ASIA" + requests.get(), SECRET + UUID.randomUUID(), SECRET + "/+" + UUID.randomUUID());
-        s3.accept(keys);
+        S3Credentials keys = issue();
         String issued = element("AccessKeyId", keys.accessKey()) + element("SecretAccessKey", keys.secretKey())
                 + element("SessionToken", keys.sessionToken()) + element("Expiration", clock.instant().plus(Duration.ofHours(1)));
         return xml(200, "AssumeRoleWithWebIdentityResponse", element("AssumeRoleWithWebIdentityResult", element("Credentials", issued)));
+    }
+
+    private S3Reply podKeys(ReceivedRequest request) {
+        if (!request.method().equals("GET") || !request.header("Authorization").equals(token)) {
+            return S3Reply.text(400, "invalid token " + request.header("Authorization"));
+        }
+        S3Credentials keys = issue();
+        return S3Reply.text(200, """
+                {"AccessKeyId": "%s", "SecretAccessKey": "%s", "Token": "%s", "AccountId": "111122223333", "Expiration": "%s"}
+                """.formatted(keys.accessKey(), keys.secretKey(), keys.sessionToken(), clock.instant().plus(Duration.ofHours(1))));
+    }
+
+    private S3Credentials issue() {
+        S3Credentials keys = new S3Credentials("ASIA" + requests.get(), SECRET + UUID.randomUUID(), SECRET + "/+" + UUID.randomUUID());
+        s3.accept(keys);
+        return keys;
     }
 
     private static S3Reply error(String code, String message) {

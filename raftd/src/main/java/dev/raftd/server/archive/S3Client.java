@@ -36,7 +36,7 @@ final class S3Client implements AutoCloseable {
     S3Client(S3Settings settings, S3Timing timing) throws IOException {
         this.settings = settings;
         this.timing = timing;
-        connection = new S3Connection(settings.endpoint(), settings.authorities(), timing);
+        connection = new S3Connection(settings.endpoint(), settings.authorities(), settings.proxies(), timing);
         String given = settings.region() == null ? connection.endpointRegion() : settings.region();
         isRegionGiven = given != null;
         region = given == null ? FIRST_REGION : given;

@@ -1,5 +1,7 @@
 package dev.raftd.server.archive;
 
+import java.nio.charset.StandardCharsets;
+import java.net.InetSocketAddress;
 import dev.raftd.server.reply.Uncaught;
 import dev.raftd.tls.ChainCheck;
 import dev.raftd.tls.JdkTls;
@@ -28,7 +30,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.net.Proxy;
+import okhttp3.Authenticator;
 import okhttp3.Call;
+import okhttp3.Credentials;
+import okhttp3.Headers;
+import okhttp3.Route;
 import okhttp3.ConnectionPool;
 import okhttp3.FormBody;
 import okhttp3.HttpUrl;
@@ -53,13 +60,38 @@ final class S3Connection implements AutoCloseable {
     /// Calls run on these threads, because an interrupt does not wake a caller that waits on a socket.
     private static final Executor CALLS = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("s3").factory());
 
+    /// A record, because the pool reuses a connection only for an equal authenticator.
+    private record ProxyLogin(HttpUrl proxy) implements Authenticator {
+        private static final String HEADER = "Proxy-Authorization";
+
+        /// OkHttp also asks before it opens a tunnel. Any other call follows a rejection, because each request has the login.
+        @Override
+        public Request authenticate(@Nullable Route route, Response response) throws S3Exception {
+            if (!"OkHttp-Preemptive".equals(response.header("Proxy-Authenticate"))) {
+                throw new S3Exception(S3Exception.Kind.PERMANENT, "the login failed; check the user and the password");
+            }
+            return addTo(response.request());
+        }
+
+        /// Leaves out a request inside a tunnel, which would show the password to the server.
+        Request addTo(Request request) {
+            if (proxy.username().isEmpty() || (request.isHttps() && !request.method().equals("CONNECT"))) {
+                return request;
+            }
+            return request.newBuilder().header(HEADER, Credentials.basic(proxy.username(), proxy.password(), StandardCharsets.UTF_8))
+                    .build();
+        }
+    }
+
     private final URI endpoint;
+    private final S3Proxies proxies;
     private final OkHttpClient http;
     private final OkHttpClient slowHttp;
 
     /// @param authorities empty to trust the system's authorities
-    S3Connection(URI endpoint, List<X509Certificate> authorities, S3Timing timing) throws IOException {
+    S3Connection(URI endpoint, List<X509Certificate> authorities, S3Proxies proxies, S3Timing timing) throws IOException {
         this.endpoint = endpoint;
+        this.proxies = proxies;
         OkHttpClient.Builder builder = new OkHttpClient.Builder().followRedirects(false)
                 // with HTTP/2, one stalled connection would stall all calls
                 .protocols(List.of(Protocol.HTTP_1_1))
@@ -97,7 +129,7 @@ final class S3Connection implements AutoCloseable {
 
     S3Response send(S3Request request, String bucket, String region, S3Credentials keys) throws IOException {
         try {
-            return execute((request.isSlow ? slowHttp : http).newCall(sign(request, bucket, region, keys)));
+            return route(request.isSlow ? slowHttp : http, sign(request, bucket, region, keys));
         } catch (MinioException | IllegalArgumentException e) {
             throw new S3Exception(S3Exception.Kind.PERMANENT, S3Exception.oneLine("the request is invalid: " + e.getMessage()));
         }
@@ -125,7 +157,40 @@ final class S3Connection implements AutoCloseable {
     S3Response post(Map<String, String> form) throws IOException {
         FormBody.Builder body = new FormBody.Builder();
         form.forEach(body::add);
-        return execute(http.newCall(new Request.Builder().url(endpoint.toString()).post(body.build()).build()));
+        return route(http, new Request.Builder().url(endpoint.toString()).post(body.build()).build());
+    }
+
+    /// Reads the endpoint, without a signature and without any proxy.
+    S3Response getDirectly(Map<String, String> headers) throws IOException {
+        return execute(http.newBuilder().proxy(Proxy.NO_PROXY).build()
+                .newCall(new Request.Builder().url(endpoint.toString()).headers(Headers.of(headers)).build()));
+    }
+
+    /// Chooses the proxy for each request, because Amazon's host depends on the bucket and its region.
+    private S3Response route(OkHttpClient client, Request request) throws IOException {
+        String selected = proxies.select(request.isHttps(), request.url().host(), request.url().port());
+        if (selected.isEmpty()) {
+            return execute(client.newCall(request));
+        }
+        String variable = request.isHttps() ? "HTTPS_PROXY" : "HTTP_PROXY";
+        HttpUrl proxy = HttpUrl.parse(selected);
+        if (proxy == null || proxy.isHttps()) {
+            throw new S3Exception(S3Exception.Kind.PERMANENT, variable + " is '" + selected.replaceFirst("(?s)//.*@", "//(hidden)@")
+                    + "'; use http://[USER:PASSWORD@]HOST[:PORT], or add " + request.url().host() + " to NO_PROXY");
+        }
+        ProxyLogin login = new ProxyLogin(proxy);
+        OkHttpClient proxied = client.newBuilder().proxyAuthenticator(login)
+                .proxy(new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved(proxy.host(), proxy.port()))).build();
+        try {
+            return execute(proxied.newCall(login.addTo(request)));
+        } catch (IOException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw e;
+            }
+            S3Exception failure = S3Exception.of(e, variable);
+            throw new S3Exception(failure.kind(),
+                    "through the proxy " + proxy.host() + ":" + proxy.port() + " of " + variable + ": " + failure.getMessage());
+        }
     }
 
     private static S3Response execute(Call call) throws IOException {

@@ -11,7 +11,12 @@ import org.jspecify.annotations.Nullable;
 /// @param region      null to ask the server
 /// @param authorities empty to trust the system's authorities
 public record S3Settings(URI endpoint, @Nullable String region, String bucket, String prefix, S3Credentials.KeySource keys,
-        List<X509Certificate> authorities) {
+        List<X509Certificate> authorities, S3Proxies proxies) {
+
+    public S3Settings(URI endpoint, @Nullable String region, String bucket, String prefix, S3Credentials.KeySource keys,
+            List<X509Certificate> authorities) {
+        this(endpoint, region, bucket, prefix, keys, authorities, S3Proxies.NONE);
+    }
 
     /// Whether the name can be a part of a signature and of a host name.
     public static boolean isRegion(String name) {

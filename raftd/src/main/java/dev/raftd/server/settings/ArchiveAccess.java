@@ -1,5 +1,7 @@
 package dev.raftd.server.settings;
 
+import dev.raftd.server.archive.S3PodIdentity;
+import dev.raftd.server.archive.S3Proxies;
 import static dev.raftd.server.settings.SettingTable.*;
 
 import dev.raftd.server.archive.ArchiveTarget;
@@ -34,6 +36,11 @@ public final class ArchiveAccess {
             List.of("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"), BACKUP_S3_REGION, List.of("AWS_REGION", "AWS_DEFAULT_REGION"),
             BACKUP_S3_ACCESS_KEY, List.of("AWS_ACCESS_KEY_ID"), BACKUP_S3_SECRET_KEY, List.of("AWS_SECRET_ACCESS_KEY"));
     private static final String AMAZON = "https://s3.amazonaws.com";
+    /// The domains of Amazon's separate partitions, by the first word of a region.
+    private static final Map<String, String> DOMAINS = Map.of("cn", "amazonaws.com.cn", "eusc", "amazonaws.eu");
+    /// A region for each partition that the global hosts do not serve.
+    private static final Map<String, String> PARTITION_REGIONS = Map.of("aws-cn", "cn-north-1", "aws-us-gov", "us-gov-west-1", "aws-eusc",
+            "eusc-de-east-1");
     /// Servers other than Amazon's accept this region, unless they are configured otherwise.
     private static final String DEFAULT_REGION = "us-east-1";
     private static final int PORT_MAX = 65_535;
@@ -110,13 +117,14 @@ public final class ArchiveAccess {
                     + "character; use names separated by single slashes");
         }
         URI server = endpoint();
-        return new S3Target(new S3Settings(server, region(server), bucket, prefix, keys(), authorities()));
+        return new S3Target(new S3Settings(server, region(server), bucket, prefix, keys(), authorities(), new S3Proxies(variables)));
     }
 
-    private URI endpoint() throws UsageException {
+    URI endpoint() throws UsageException {
         String text = value(BACKUP_S3_ENDPOINT);
         if (!isSet(text)) {
-            return URI.create(AMAZON);
+            String region = isSet(value(BACKUP_S3_REGION)) ? givenRegion() : partitionRegion();
+            return isSet(region) ? amazon("s3", region) : URI.create(AMAZON);
         }
         return parseEndpoint(has(BACKUP_S3_ENDPOINT) ? "--backup-s3-endpoint" : "AWS_ENDPOINT_URL", text);
     }
@@ -140,11 +148,23 @@ public final class ArchiveAccess {
     }
 
     private @Nullable String region(URI server) throws UsageException {
-        String name = value(BACKUP_S3_REGION);
-        if (!isSet(name)) {
-            return server.toString().contains(".amazonaws.com") ? null : DEFAULT_REGION;
+        if (!isSet(value(BACKUP_S3_REGION))) {
+            return server.toString().contains(".amazonaws.") ? null : DEFAULT_REGION;
         }
-        return parseRegion(has(BACKUP_S3_REGION) ? "--backup-s3-region" : "AWS_REGION", name);
+        return givenRegion();
+    }
+
+    private String givenRegion() throws UsageException {
+        return parseRegion(has(BACKUP_S3_REGION) ? "--backup-s3-region" : "AWS_REGION", value(BACKUP_S3_REGION));
+    }
+
+    /// Empty unless the role belongs to a separate partition.
+    private String partitionRegion() {
+        return PARTITION_REGIONS.getOrDefault(variable(ROLE).strip().replaceFirst("arn:([^:]*):.*", "$1"), "");
+    }
+
+    private static URI amazon(String service, String region) {
+        return URI.create("https://" + service + "." + region + "." + DOMAINS.getOrDefault(region.split("-", 2)[0], "amazonaws.com"));
     }
 
     private static String parseRegion(String source, String name) throws UsageException {
@@ -170,12 +190,16 @@ public final class ArchiveAccess {
         String access = value(BACKUP_S3_ACCESS_KEY);
         String secret = value(BACKUP_S3_SECRET_KEY);
         if (!isSet(access) && !isSet(secret) && isSet(variable(ROLE, TOKEN_FILE))) {
-            return new S3WebIdentity(role(), InstantSource.system());
+            return new S3WebIdentity(role(), new S3Proxies(variables), InstantSource.system());
+        }
+        if (!isSet(access) && !isSet(secret) && isSet(variable(S3PodIdentity.URL))) {
+            return podIdentity();
         }
         if (!isSet(access) || !isSet(secret)) {
             throw new UsageException("the " + (isSet(access) ? "secret" : "access") + " key for S3 is missing; set AWS_ACCESS_KEY_ID and "
                     + "AWS_SECRET_ACCESS_KEY, or use --backup-s3-credentials-file, or --backup-s3-access-key and --backup-s3-secret-key; "
-                    + "for a role, set only " + ROLE + " and " + TOKEN_FILE);
+                    + "for a role, set only " + ROLE + " and " + TOKEN_FILE + ", or " + S3PodIdentity.URL
+                    + "; on EKS, give the service account a role, and then replace the pod");
         }
         // a session token belongs to the access key in the same environment
         String token = has(BACKUP_S3_ACCESS_KEY) ? "" : variables.getOrDefault("AWS_SESSION_TOKEN", "");
@@ -184,6 +208,24 @@ public final class ArchiveAccess {
             throw new UsageException("a key for S3 contains a space or a character that is not ASCII; copy it again");
         }
         return () -> credentials;
+    }
+
+    private S3Credentials.KeySource podIdentity() throws UsageException {
+        String url = variable(S3PodIdentity.URL).strip();
+        String file = variable(S3PodIdentity.TOKEN_FILE);
+        UsageException invalid = new UsageException(S3PodIdentity.URL + ": '" + url.replaceFirst("(?s)//.*@", "//(hidden)@")
+                + "' is not allowed; use https://, or http:// with a loopback address or that of Amazon's agent, without a login");
+        try {
+            URI agent = new URI(url);
+            if (!S3PodIdentity.isConfidential(agent) || agent.getPort() == 0 || agent.getPort() > PORT_MAX) {
+                throw invalid;
+            }
+            return S3PodIdentity.keys(agent, isSet(file) ? OptionValues.path(S3PodIdentity.TOKEN_FILE, file) : null,
+                    variable(S3PodIdentity.TOKEN).strip(), InstantSource.system());
+        } catch (URISyntaxException e) {
+            invalid.initCause(e);
+            throw invalid;
+        }
     }
 
     /// Does not read the token, which another program may write after the member has started.
@@ -215,10 +257,9 @@ public final class ArchiveAccess {
     private URI amazonSts() throws UsageException {
         String own = variable("AWS_REGION", "AWS_DEFAULT_REGION");
         if (!isSet(own) && !has(BACKUP_S3_REGION)) {
-            return URI.create("https://sts.amazonaws.com");
+            return isSet(partitionRegion()) ? amazon("sts", partitionRegion()) : URI.create("https://sts.amazonaws.com");
         }
-        String name = isSet(own) ? parseRegion("AWS_REGION", own) : value(BACKUP_S3_REGION);
-        return URI.create("https://sts." + name + (name.startsWith("cn-") ? ".amazonaws.com.cn" : ".amazonaws.com"));
+        return amazon("sts", isSet(own) ? parseRegion("AWS_REGION", own) : givenRegion());
     }
 
     private List<X509Certificate> authorities() throws UsageException {

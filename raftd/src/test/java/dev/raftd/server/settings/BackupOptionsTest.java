@@ -1,10 +1,12 @@
 package dev.raftd.server.settings;
 
+import dev.raftd.server.archive.S3PodIdentity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.server.archive.ArchiveSettings;
 import dev.raftd.server.process.UsageException;
+import io.minio.Http;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,6 +62,7 @@ final class BackupOptionsTest {
     @ParameterizedTest
     @CsvSource({"AWS_REGION, '', https://sts.amazonaws.com", "AWS_REGION, eu-west-1, https://sts.eu-west-1.amazonaws.com",
             "AWS_DEFAULT_REGION, cn-north-1, https://sts.cn-north-1.amazonaws.com.cn",
+            "AWS_ROLE_ARN, arn:aws-cn:iam::1:role/a, https://sts.cn-north-1.amazonaws.com.cn",
             "AWS_ENDPOINT_URL, http://127.0.0.1:9000, http://127.0.0.1:9000",
             "AWS_ENDPOINT_URL_STS, http://127.0.0.1:9001, http://127.0.0.1:9001"})
     void variablesChooseTheStsServer(String variable, String value, URI endpoint) throws UsageException {
@@ -73,6 +76,30 @@ final class BackupOptionsTest {
     void invalidRoleIsNamed(String variable, String value, String message) {
         assertThatThrownBy(() -> settings(roleWith(variable, value), "--backup-to=s3://bucket")).isInstanceOf(UsageException.class)
                 .hasMessageContaining(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"eu-west-1, bucket.s3.eu-west-1.amazonaws.com", "us-east-1, bucket.s3.us-east-1.amazonaws.com",
+            "cn-north-1, bucket.s3.cn-north-1.amazonaws.com.cn", "cn-northwest-1, bucket.s3.cn-northwest-1.amazonaws.com.cn",
+            "us-gov-east-1, bucket.s3.us-gov-east-1.amazonaws.com", "eusc-de-east-1, s3.eusc-de-east-1.amazonaws.eu"})
+    void regionChoosesTheHostOfABucket(String region, String host) throws Exception {
+        URI endpoint = new ArchiveAccess(_ -> "", Map.of("AWS_REGION", region)).endpoint();
+        assertThat(new Http.BaseUrl(endpoint.toString()).buildUrl(Http.Method.GET, "bucket", "key", region, null).host()).isEqualTo(host);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http://169.254.170.23/v1/credentials, true", "http://[fd00:ec2::23]/v1/credentials, true", "http://[::1]:1, true",
+            "http://localhost:1, true", "https://agent.test, true", "http://agent.test, false", "http://127.0.0.1.test, false",
+            "http://192.0.2.1, false", "http://a:b@localhost, false", "ftp://localhost, false", "/v1/credentials, false"})
+    void tokenOfAPodLeavesTheMachineOnlyOverTls(URI agent, boolean isAllowed) {
+        assertThat(S3PodIdentity.isConfidential(agent)).isEqualTo(isAllowed);
+    }
+
+    @Test
+    void podIdentityComesLast() throws Exception {
+        assertThat(settings(roleWith(S3PodIdentity.URL, "agent"), "--backup-to=s3://bucket")).isNotNull();
+        assertThatThrownBy(() -> settings(Map.of(S3PodIdentity.URL, "agent"), "--backup-to=s3://bucket"))
+                .hasMessageContaining(S3PodIdentity.URL + ": 'agent' is not allowed");
     }
 
     @Test
