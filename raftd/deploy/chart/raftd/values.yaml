@@ -78,7 +78,7 @@ s3:
 # The members' service account. They need one only to assume a role for S3.
 serviceAccount:
   create: false
-  # Default: the StatefulSet's name if the chart creates the account, or else the namespace's default account.
+  # Default: the StatefulSet's name if the chart creates the account, or else the namespace's default account. Set it for EKS Pod Identity.
   name: ""
   # Such as {eks.amazonaws.com/role-arn: "arn:aws:iam::111122223333:role/raftd"}.
   annotations: {}
@@ -118,7 +118,7 @@ monitoring:
   dashboardLabels:
     grafana_dashboard: "1"
 
-# Refuses an upgrade or a rollback if restarting the pods would cost the quorum.
+# Refuses an upgrade or a rollback if restarting the pods would cost the quorum. Also lets a cancelled upgrade stop removing members.
 quorumCheck: true
 # How long a deleted pod may keep running while the quorum depends on it. Deleting a namespace with running pods takes half of this.
 terminationGracePeriodSeconds: 600

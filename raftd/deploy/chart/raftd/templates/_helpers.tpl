@@ -37,6 +37,24 @@ app.kubernetes.io/component: member
 {{- include (print .Template.BasePath "/statefulset.yaml") . -}}
 {{- end -}}
 
+{{/* The object in which Helm records this revision, as RESOURCE/NAME. Empty unless the previous revision shows where that is. */}}
+{{- define "raftd.helmRecord" -}}
+{{- $prefix := print "sh.helm.release.v1." .Release.Name ".v" -}}
+{{- $previous := print $prefix (sub .Release.Revision 1) -}}
+{{- if gt .Release.Revision 1 -}}
+{{- if lookup "v1" "ConfigMap" .Release.Namespace $previous -}}
+configmaps/{{ $prefix }}{{ .Release.Revision }}
+{{- else if lookup "v1" "Secret" .Release.Namespace $previous -}}
+secrets/{{ $prefix }}{{ .Release.Revision }}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* The rule that lets a job read such a record. */}}
+{{- define "raftd.helmRecordRule" -}}
+{apiGroups: [""], resources: [{{ ternary (dir .) "secrets, configmaps" (contains "/" .) }}], resourceNames: [{{ base . | quote }}], verbs: [get]}
+{{- end -}}
+
 {{/* Changes if an upgrade restarts the members. */}}
 {{- define "raftd.podHash" -}}
 {{- (include "raftd.statefulSet" . | fromYaml).spec.template | toJson | sha256sum -}}

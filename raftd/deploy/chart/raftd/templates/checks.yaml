@@ -94,17 +94,18 @@
 {{- end }}
 
 {{- $account := .Values.serviceAccount | default dict }}
-{{- $hasRole := ternary $account.annotations $account.name (eq (toString $account.create) "true") }}
+{{- /* EKS Pod Identity needs no annotation; it refers to the account by its name. */}}
+{{- $hasRole := or $account.annotations $account.name }}
 {{- range $key, $use := dict "backup.to" (list .Values.backup.to .Values.extraArgs) "restore.from" (list .Values.restore.from .Values.restore.args) }}
 {{- $place := first $use | default "" }}
 {{- if hasPrefix "s3://" $place }}
 {{- if not (regexMatch "^s3://[^/ ]+(/|$)" $place) }}
 {{- fail (printf "%s is %q, which names no bucket; use s3://BUCKET/PREFIX" $key $place) }}
 {{- end }}
-{{- $hasOwnKeys := toJson (list (last $use) $.Values.extraEnv) | regexMatch "(?i)AWS_ACCESS_KEY_ID|AWS_ROLE_ARN|backup.s3.(access.key|credentials.file)" }}
+{{- $hasOwnKeys := toJson (list (last $use) $.Values.extraEnv) | regexMatch "(?i)AWS_ACCESS_KEY_ID|AWS_ROLE_ARN|AWS_CONTAINER_CREDENTIALS_FULL_URI|backup.s3.(access.key|credentials.file)" }}
 {{- $runsWithoutKeys := and (has (print "--backup-to=" $place) ($running.args | default list)) (not (toJson $running | contains "AWS_")) }}
 {{- if not (or $.Values.s3.credentialsSecret $hasRole $hasOwnKeys $runsWithoutKeys) }}
-{{- fail (printf "%s is %q, but the pods have no credentials for S3; set s3.credentialsSecret, or a serviceAccount with a role, even if its name is default" $key $place) }}
+{{- fail (printf "%s is %q, but the pods have no credentials for S3; set s3.credentialsSecret, or serviceAccount.annotations with a role, or serviceAccount.name for an account that has a role or an EKS Pod Identity, even if that name is default" $key $place) }}
 {{- end }}
 {{- if not (regexMatch "^((?i)https?://.+)?$" ($.Values.s3.endpoint | default "")) }}
 {{- fail (printf "s3.endpoint is %q, which is no URL; use https://HOST or http://HOST, optionally with a port" $.Values.s3.endpoint) }}

@@ -1,12 +1,24 @@
 {{- $name := include "raftd.name" . }}
 {{- $hook := print $name "-restore" }}
+{{- $record := "" }}
+{{- $events := "pre-install,pre-upgrade,pre-rollback" }}
+{{- if .Values.restore.from }}
+{{- $record = include "raftd.helmRecord" . }}
+{{- /* For Argo CD and 'helm template', which write no record, 'lookup' does not even return an empty list. */}}
+{{- $claims := lookup "v1" "PersistentVolumeClaim" .Release.Namespace "" }}
+{{- if and $claims (eq .Release.Revision 1) }}
+{{- $record = print "sh.helm.release.v1." .Release.Name ".v1" }}
+{{- /* The job cannot tell a deleted first record from one in a database, so 'helm uninstall' must delete the plan. */}}
+{{- if $claims.items }}{{ $events = print $events ",pre-delete" }}{{ end }}
+{{- end }}
+{{- end }}
 # The plan of a restore. Every upgrade and rollback replaces it, which cancels a restore that Helm no longer waits for.
 apiVersion: v1
 kind: ConfigMap
 metadata:
   {{- include "raftd.metadata" (list . "-restore") | nindent 2 }}
   annotations:
-    helm.sh/hook: pre-install,pre-upgrade,pre-rollback
+    helm.sh/hook: {{ $events }}
     helm.sh/hook-weight: "-4"
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- if .Values.restore.from }}
@@ -22,6 +34,7 @@ metadata:
 data:
   id: {{ include "raftd.restoreId" . | quote }}
   source: {{ include "raftd.restoreSource" . | quote }}
+  helmRecord: {{ quote $record }}
   sourceClaim: {{ $restore.claim | default "" | quote }}
   seed: {{ include "raftd.seed" . | quote }}
   replicas: {{ int .Values.replicas | quote }}
@@ -47,6 +60,9 @@ rules:
   - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, list, create]}
   - {apiGroups: [""], resources: [configmaps], verbs: [create]}
   - {apiGroups: [""], resources: [configmaps], resourceNames: {{ list $name $hook (print $name "-restored") | toJson }}, verbs: [get, patch, delete]}
+  {{- with $record }}
+  - {{ include "raftd.helmRecordRule" . }}
+  {{- end }}
   {{- with $account }}
   - {apiGroups: [""], resources: [serviceaccounts], verbs: [create]}
   - {apiGroups: [""], resources: [serviceaccounts], resourceNames: [{{ quote .metadata.name }}], verbs: [get, delete]}

@@ -63,6 +63,19 @@ final class ApiServer implements AutoCloseable {
                 + "\n-----END PRIVATE KEY-----\n");
     }
 
+    int port() {
+        return URI.create(url).getPort();
+    }
+
+    String kubeconfig() {
+        return """
+                current-context: test
+                contexts: [{name: test, context: {cluster: test, user: admin}}]
+                clusters: [{name: test, cluster: {server: "%s", insecure-skip-tls-verify: true}}]
+                users: [{name: admin, user: {token: %s}}]
+                """.formatted(url, TOKEN);
+    }
+
     void awaitReady() {
         RealCluster.await("the API server", () -> status("GET", "/readyz", "") == 200, this::log);
     }

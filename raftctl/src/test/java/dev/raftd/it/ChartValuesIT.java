@@ -106,6 +106,8 @@ final class ChartValuesIT {
             "resources.limits.memory=2e9,resources.limits.cpu=1", "resources.limits=null",
             "resources=null,restore.from=/restore,restore.claim=a", "backup.to=s3://a,extraEnv[0].name=AWS_ACCESS_KEY_ID",
             "backup.to=s3://a,backup.retention=1d12h,extraArgs={--backup-s3-credentials-file=/k}", "follow=null",
+            "backup.to=s3://a,serviceAccount.create=true,serviceAccount.name=raftd",
+            "backup.to=s3://a,extraEnv[0].name=AWS_CONTAINER_CREDENTIALS_FULL_URI",
             "follow.urls={http://[::1]:2379/}", "follow.urls={http://release-name-raftd.other.svc:2379}"})
     void acceptsValuesThatWork(String values) throws Exception {
         assertThat(shell("helm template $CHART --set " + values)).contains("kind: StatefulSet").doesNotContain("Error");
@@ -115,6 +117,13 @@ final class ChartValuesIT {
     void aRestoreLeavesThePodsOfTheMembersAsTheyAre() throws Exception {
         String render = "helm template $CHART -s templates/statefulset.yaml --set backup.claim=a,backup.to=/backup";
         assertThat(shell(render + ",restore.id=1,restore.claim=a,restore.from=/restore")).isEqualTo(shell(render));
+    }
+
+    /// A record with that name could be a leftover from the time before Argo CD took over.
+    @Test
+    void renderedHooksDoNotDependOnARecordOfHelm() throws Exception {
+        assertThat(shell("helm template $CHART " + EVERYTHING + "; helm template $CHART --is-upgrade " + EVERYTHING))
+                .doesNotContain("sh.helm.release", "pre-delete");
     }
 
     @Test

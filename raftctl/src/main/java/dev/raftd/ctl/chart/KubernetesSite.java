@@ -3,6 +3,7 @@ package dev.raftd.ctl.chart;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.raftd.ctl.chart.KubernetesApi.ChangeGuard;
 import dev.raftd.ctl.chart.KubernetesApi.Kind;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +27,11 @@ public final class KubernetesSite implements RestoreSite {
 
     /// @param host the address of the API server
     public KubernetesSite(String host, int port, String statefulSet, Consumer<String> log) throws HookException {
-        api = new KubernetesApi(host, port);
+        this(KubernetesApi.inPod(host, port, log), statefulSet, log);
+    }
+
+    KubernetesSite(KubernetesApi api, String statefulSet, Consumer<String> log) throws HookException {
+        this.api = api;
         this.statefulSet = statefulSet;
         this.log = log;
         plan = new RestorePlan(api, statefulSet + "-restore");
@@ -55,7 +60,7 @@ public final class KubernetesSite implements RestoreSite {
         ObjectNode configMap = JsonNodeFactory.instance.objectNode();
         configMap.putObject("metadata").put("name", records);
         if (!api.exists(Kind.CONFIG_MAPS, records)) {
-            var _ = api.create(Kind.CONFIG_MAPS, configMap);
+            var _ = api.create(Kind.CONFIG_MAPS, configMap, ChangeGuard.NONE);
         }
         configMap.putObject("data").put(recordKey, source);
         api.patch(Kind.CONFIG_MAPS, records, configMap);
@@ -96,7 +101,7 @@ public final class KubernetesSite implements RestoreSite {
     public void createClaim(int claim) throws HookException {
         ObjectNode object = plan.object("claim");
         object.withObject("/metadata").put("name", claimPrefix + claim);
-        var _ = api.create(Kind.PERSISTENT_VOLUME_CLAIMS, object);
+        var _ = api.create(Kind.PERSISTENT_VOLUME_CLAIMS, object, plan::requireCurrent);
     }
 
     @Override
@@ -107,9 +112,8 @@ public final class KubernetesSite implements RestoreSite {
 
     @Override
     public void stopMembers() throws HookException {
-        plan.requireCurrent();
+        api.delete(Kind.STATEFUL_SETS, statefulSet, plan::requireCurrent);
         log.accept("stopping the members; if the restore fails, 'helm rollback' starts them again");
-        api.delete(Kind.STATEFUL_SETS, statefulSet);
         // the selector also matches the pods of a cancelled restore
         plan.await(() -> remaining("pod", api.list(Kind.PODS, plan.text("selector")).stream()),
                 "if its node is off for good, delete the node; then repeat the restore");
@@ -145,21 +149,20 @@ public final class KubernetesSite implements RestoreSite {
         JsonNode account = plan.object("serviceAccount");
         boolean isTemporary = !account.isEmpty() && !api.exists(Kind.SERVICE_ACCOUNTS, name(account));
         if (isTemporary) {
-            var _ = api.create(Kind.SERVICE_ACCOUNTS, account);
+            var _ = api.create(Kind.SERVICE_ACCOUNTS, account, plan::requireCurrent);
         }
         try {
             var _ = pods.run("readerPod", Step.STAGE.name(), claims);
         } finally {
             if (isTemporary) {
-                api.delete(Kind.SERVICE_ACCOUNTS, name(account));
+                api.delete(Kind.SERVICE_ACCOUNTS, name(account), ChangeGuard.NONE);
             }
         }
     }
 
     @Override
     public void forgetMembers() throws HookException {
-        plan.requireCurrent();
-        api.delete(Kind.CONFIG_MAPS, statefulSet);
+        api.delete(Kind.CONFIG_MAPS, statefulSet, plan::requireCurrent);
     }
 
     private List<String> names(Set<Integer> claims) {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// The ConfigMap in which the chart describes a restore. Every Helm operation replaces it, which cancels a restore that still runs.
+/// So does the end of its [HelmRevision].
 final class RestorePlan {
     /// Shorter than Helm's default timeout, so that the operator sees the reason.
     static final Duration PATIENCE = Duration.ofMinutes(3);
@@ -21,6 +22,7 @@ final class RestorePlan {
     private final KubernetesApi api;
     private final String name;
     private final JsonNode configMap;
+    private final HelmRevision revision;
 
     RestorePlan(KubernetesApi api, String name) throws HookException {
         this.api = api;
@@ -29,6 +31,8 @@ final class RestorePlan {
         if (text("source").isEmpty()) {
             throw cancelled();
         }
+        revision = new HelmRevision(api, text("helmRecord"));
+        revision.requirePending();
     }
 
     String text(String key) {
@@ -47,6 +51,7 @@ final class RestorePlan {
     }
 
     void requireCurrent() throws HookException {
+        revision.requirePending();
         JsonNode now = api.get(Kind.CONFIG_MAPS, name);
         if (!now.at("/metadata/uid").equals(configMap.at("/metadata/uid")) || !now.path("data").equals(configMap.path("data"))) {
             throw cancelled();
@@ -55,9 +60,10 @@ final class RestorePlan {
 
     /// @param next what the operator can do if the time runs out
     void await(Condition condition, String next) throws HookException {
-        long startNanos = System.nanoTime();
+        // counts the pauses, so that an outage of the API server does not use up the time
+        long pauses = 0;
         for (String obstacle = condition.obstacle(); obstacle != null; obstacle = condition.obstacle()) {
-            if (System.nanoTime() - startNanos > PATIENCE.toNanos()) {
+            if (++pauses > PATIENCE.dividedBy(POLL)) {
                 throw new HookException("after " + PATIENCE.toMinutes() + " minutes, " + obstacle, next);
             }
             pause();

@@ -1,8 +1,13 @@
 package dev.raftd.ctl.chart;
 
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
+import java.util.HexFormat;
+import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.raftd.ctl.chart.KubernetesApi.ChangeGuard;
 import dev.raftd.ctl.chart.KubernetesApi.Kind;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +19,10 @@ import org.jspecify.annotations.Nullable;
 record VolumePods(KubernetesApi api, RestorePlan plan, Consumer<String> log) {
     private static final String CONTAINER = "restore";
     private static final int ALREADY_RESTORED = 10;
+    /// One minute of pauses.
+    private static final int ROLE_ATTEMPTS = 120;
+    private static final Pattern CREDENTIALS = Pattern
+            .compile("(?i)AWS_ACCESS_KEY_ID|AWS_ROLE_ARN|AWS_CONTAINER_CREDENTIALS|backup.s3.(access.key|credentials.file)|envFrom");
 
     /// Runs a step on all claims in parallel. Returns whether one of them reports that the restore is complete.
     ///
@@ -21,17 +30,63 @@ record VolumePods(KubernetesApi api, RestorePlan plan, Consumer<String> log) {
     /// @param claims   their names; an empty name stands for a temporary directory
     boolean run(String template, String step, List<String> claims) throws HookException {
         Map<String, String> pods = new LinkedHashMap<>();
-        for (String claim : claims) {
-            ObjectNode pod = forClaim(plan.object(template), step, claim);
-            plan.own(pod);
-            plan.requireCurrent();
-            pods.put(api.create(Kind.PODS, pod).at("/metadata/name").asText(), claim.isEmpty() ? "rehearsal" : claim);
+        try {
+            for (String claim : claims) {
+                ObjectNode pod = forClaim(plan.object(template), step, claim);
+                String name = pod.at("/metadata/generateName").asText() + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+                pod.withObject("/metadata").put("name", name);
+                plan.own(pod);
+                pods.put(name, claim.isEmpty() ? "rehearsal" : claim);
+                boolean needsRole = step.equals(RestoreSite.Step.STAGE.name()) && plan.text("source").startsWith("s3://")
+                        && !hasCredentials(pod);
+                if (!needsRole || !createWithRole(name, pod)) {
+                    var _ = api.create(Kind.PODS, pod, plan::requireCurrent);
+                }
+            }
+            boolean isRestored = false;
+            for (Map.Entry<String, String> pod : pods.entrySet()) {
+                isRestored |= finish(pod.getKey(), pod.getValue()) == ALREADY_RESTORED;
+            }
+            return isRestored;
+        } catch (HookException e) {
+            abandon(pods.keySet());
+            throw e;
         }
-        boolean isRestored = false;
-        for (Map.Entry<String, String> pod : pods.entrySet()) {
-            isRestored |= finish(pod.getKey(), pod.getValue()) == ALREADY_RESTORED;
+    }
+
+    /// Helm may leave the plan that owns the pods. A pod that starts later must not change a volume.
+    private void abandon(Set<String> names) {
+        try {
+            for (String name : names) {
+                api.delete(Kind.PODS, name, ChangeGuard.NONE);
+            }
+        } catch (HookException e) {
+            log.accept("cannot delete the pods of the restore: " + e.getMessage());
         }
-        return isRestored;
+    }
+
+    /// The webhook of EKS admits a pod without its role until it has learned of the service account. Returns false if no role appears.
+    private boolean createWithRole(String name, ObjectNode pod) throws HookException {
+        for (int attempt = 0; attempt < ROLE_ATTEMPTS; attempt++) {
+            if (hasCredentials(api.dryRun(Kind.PODS, pod))) {
+                if (hasCredentials(api.create(Kind.PODS, pod, plan::requireCurrent))) {
+                    return true;
+                }
+                // another replica of the webhook has answered
+                api.delete(Kind.PODS, name, ChangeGuard.NONE);
+                plan.await(() -> api.exists(Kind.PODS, name) ? "the pod " + name + " still exists" : null, "repeat the restore");
+            }
+            plan.pause();
+        }
+        log.accept("no webhook has added a role for S3 to the pod, so it starts without one; if this upgrade gives the service account '"
+                + pod.at("/spec/serviceAccountName").asText() + "' its role, do that in a separate upgrade first");
+        return false;
+    }
+
+    private static boolean hasCredentials(JsonNode pod) {
+        return pod.at("/spec/containers").valueStream()
+                .anyMatch(
+                        container -> container.path("name").asText().equals(CONTAINER) && CREDENTIALS.matcher(container.toString()).find());
     }
 
     private static ObjectNode forClaim(ObjectNode pod, String step, String claim) {
@@ -64,7 +119,7 @@ record VolumePods(KubernetesApi api, RestorePlan plan, Consumer<String> log) {
         int status = end.required("exitCode").asInt();
         boolean hasFailed = status != 0 && status != ALREADY_RESTORED;
         output(name).lines().forEach(line -> log.accept(purpose + ": " + line));
-        api.delete(Kind.PODS, name);
+        api.delete(Kind.PODS, name, ChangeGuard.NONE);
         if (hasFailed) {
             throw new HookException("the pod for " + purpose + " ended with status " + status + " (" + end.path("reason").asText() + ")",
                     "correct the fault, and repeat the restore");

@@ -1,12 +1,13 @@
 /// The hooks of the Helm chart: they restore a release, and keep a restart from costing the quorum.
 ///
 ///     ReleaseRestore ── RestoreSite ── KubernetesSite ── KubernetesApi    a pod per volume runs 'raftd chart-volume'
-///     RestartRules, FollowGuard
+///     RestartRules, FollowGuard, HelmRevision
 ///
 /// 1. A restore runs once for each id. A ConfigMap outside the release and a file on the restored volume both record it.
 /// 2. No old data is moved before every volume was checked and the restored data is complete on its volume.
 /// 3. The restored data becomes usable only after the old data of all volumes is set aside, so two clusters never run together.
-/// 4. A restore ends when another Helm operation begins.
+/// 4. A restore ends when Helm stops waiting for it, or begins another operation. It checks this before each attempt to stop a member or
+///    to start a pod.
 ///
 /// Threads: the rules are pure functions. The other classes are confined to one thread.
 ///

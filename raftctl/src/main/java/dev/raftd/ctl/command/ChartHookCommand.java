@@ -61,7 +61,7 @@ final class ChartHookCommand {
         return ExitCode.OK;
     }
 
-    private static CommandException refusal(String code, HookException e) {
+    static CommandException refusal(String code, HookException e) {
         return new CommandException(ExitCode.REFUSED, code, String.valueOf(e.getMessage()), e.next());
     }
 
