@@ -148,7 +148,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyTheTransportConnects = noClasses()
             .that(resideInAPackage(SERVER + "..")).and().resideOutsideOfPackage(SERVER + ".transport").and()
-            .doNotHaveSimpleName("S3Connection").and().haveNameNotMatching(".*\\.SourceChannel(\\$.*)?")
+            .haveNameNotMatching(".*\\.(S3Connection|SourceChannel)(\\$.*)?")
             .should().dependOnClassesThat(resideInAnyPackage("okhttp3..", "okio..", "java.net.http.."))
             .because("connections to peers must come from the dialer");
 

@@ -113,7 +113,8 @@ final class ChartHooksIT {
     void lateJobOfAnInterruptedInstallationLeavesOldVolumesAlone() throws Exception {
         assertThat(api.status("POST", core("persistentvolumeclaims"),
                 """
-                        {"metadata": {"name": "data-raftd-0"}, "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}
+                        {"metadata": {"name": "data-raftd-0"},
+                         "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}
                         """))
                 .isEqualTo(201);
         try (BackgroundProcess helm = helm("install" + RESTORE)) {

@@ -17,7 +17,7 @@ public final class HelmRevision {
         this.record = record;
     }
 
-    /// Returns null outside of a hook that names its revision. Unlike a flag, the variable does not break an image that is older than the chart.
+    /// Returns null outside of a hook that names its revision. Unlike a flag, the variable does not break an older image.
     public static @Nullable HelmRevision ofHook(Map<String, String> variables, Consumer<String> log) throws HookException {
         String record = variables.getOrDefault("CHART_HELM_RECORD", "");
         if (record.isEmpty()) {
