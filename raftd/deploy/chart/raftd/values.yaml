@@ -118,7 +118,7 @@ monitoring:
   dashboardLabels:
     grafana_dashboard: "1"
 
-# Refuses an upgrade or a rollback if restarting the pods would cost the quorum. Also lets a cancelled upgrade stop removing members.
+# Refuses an upgrade or a rollback if restarting the pods would cost the quorum.
 quorumCheck: true
 # How long a deleted pod may keep running while the quorum depends on it. Deleting a namespace with running pods takes half of this.
 terminationGracePeriodSeconds: 600

@@ -1,49 +1,3 @@
-{{- define "raftd.shrinkHook" -}}
-{{- include "raftd.metadata" (list (first .) "-shrink") }}
-annotations:
-  helm.sh/hook: {{ last . }}
-  helm.sh/hook-weight: {{ index . 1 | quote }}
-  helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-{{- end }}
-{{- $hook := print (include "raftd.name" .) "-shrink" }}
-{{- /* Only an upgrade that shrinks the release needs rights, to see whether Helm still waits for it. */}}
-{{- $record := "" }}
-{{- if and .Release.IsUpgrade (ne (toString .Values.quorumCheck) "false") }}
-{{- $deployed := lookup "v1" "ConfigMap" .Release.Namespace (include "raftd.name" .) | dig "data" "replicas" 0 }}
-{{- if gt (int $deployed) (int .Values.replicas) }}{{ $record = include "raftd.helmRecord" . }}{{ end }}
-{{- end }}
-{{- if $record }}
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  {{- include "raftd.shrinkHook" (list . -3 "pre-upgrade,pre-rollback") | nindent 2 }}
-# The job otherwise runs with the default account, which may hold the login for the registry.
-imagePullSecrets: {{ lookup "v1" "ServiceAccount" .Release.Namespace "default" | dig "imagePullSecrets" list | toJson }}
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: Role
-metadata:
-  {{- include "raftd.shrinkHook" (list . -3 "pre-upgrade") | nindent 2 }}
-rules:
-  - {{ include "raftd.helmRecordRule" $record }}
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: RoleBinding
-metadata:
-  {{- include "raftd.shrinkHook" (list . -2 "pre-upgrade") | nindent 2 }}
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ quote $hook }}}
-subjects:
-  - {kind: ServiceAccount, name: {{ quote $hook }}, namespace: {{ quote .Release.Namespace }}}
----
-# A rollback to this revision runs the same job, but the record is then that of the past upgrade.
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  {{- include "raftd.shrinkHook" (list . -2 "pre-rollback") | nindent 2 }}
-data:
-  pastRecord: {{ quote $record }}
----
-{{- end }}
 # Refuses a restart that would cost the quorum, and removes members before Kubernetes deletes their pods. If it fails, Helm changes nothing.
 apiVersion: batch/v1
 kind: Job
@@ -64,11 +18,7 @@ spec:
     spec:
       restartPolicy: Never
       {{- include "raftd.pod" . | nindent 6 }}
-      {{- if $record }}
-      serviceAccountName: {{ quote $hook }}
-      {{- else }}
       automountServiceAccountToken: false
-      {{- end }}
       containers:
         - name: shrink
           {{- include "raftd.image" . | nindent 10 }}
@@ -89,9 +39,6 @@ spec:
                 [ "$DEPLOYED_POD_HASH" = {{ include "raftd.podHash" . }} ] || raftctl chart pre-roll "$DEPLOYED_REPLICAS" || exit
                 {{- end }}
               fi
-              {{- with $record }}
-              [ "$PAST_RECORD" = {{ . }} ] || export CHART_HELM_RECORD={{ . }}
-              {{- end }}
               exec raftctl members shrink {{ include "raftd.name" . }} --from="$DEPLOYED_REPLICAS" --to={{ int .Values.replicas }} --yes $drain
           env:
             # The hook runs before Helm updates the ConfigMap.
@@ -99,11 +46,6 @@ spec:
             - name: {{ $variable }}
               valueFrom:
                 configMapKeyRef: {name: {{ include "raftd.name" $ | quote }}, key: {{ $key }}, optional: true}
-            {{- end }}
-            {{- if $record }}
-            - name: PAST_RECORD
-              valueFrom:
-                configMapKeyRef: {name: {{ quote $hook }}, key: pastRecord, optional: true}
             {{- end }}
             - name: RAFTCTL_ENDPOINTS
               value: {{ include "raftd.clientUrls" . | quote }}

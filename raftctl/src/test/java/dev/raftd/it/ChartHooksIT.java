@@ -14,12 +14,11 @@ import java.util.stream.Stream;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.BeforeAll;
-import java.util.HashMap;
 import org.junit.jupiter.api.TestInstance;
 import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.provider.CsvSource;
-/// The chart's jobs with the real Helm and API server. Instead of a kubelet, the test runs a job's command with the job's account.
+/// The chart's restore with the real Helm and API server. Instead of a kubelet, the test runs a job's command with the job's account.
 @Tag("full")
 @Tag("soak-chart")
 @Timeout(600)
@@ -27,8 +26,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ChartHooksIT {
     private static final String RESTORE = " raftd $CHART --set restore.id=a,restore.from=s3://bucket/a,s3.credentialsSecret=keys";
     private static final String CANCELLED = "Helm no longer waits";
-    /// The job has asked the cluster, which is not that of a StatefulSet.
-    private static final String SHRINKS = "no member has a host";
 
     private Path dir;
     private RealCluster cluster;
@@ -127,21 +124,6 @@ final class ChartHooksIT {
         assertJobFails("raftd-restore", "the restore was cancelled");
     }
 
-    @Test
-    void shrinkingEndsWithItsUpgradeButRunsInARollback() throws Exception {
-        run("install raftd $CHART --set replicas=5");
-        try (BackgroundProcess helm = helm("upgrade raftd $CHART --set replicas=3")) {
-            assertJobFails("raftd-shrink", SHRINKS);
-            helm.signal("INT");
-            assertThat(helm.status()).isNotZero();
-        }
-        assertJobFails("raftd-shrink", CANCELLED);
-        assertThat(api.status("DELETE", jobPath("raftd-shrink") + "?propagationPolicy=Background", "")).isEqualTo(200);
-        try (BackgroundProcess _ = helm("rollback raftd 2")) {
-            assertJobFails("raftd-shrink", SHRINKS);
-        }
-    }
-
     private void assertJobFails(String name, String reason) throws Exception {
         try (BackgroundProcess job = job(name)) {
             assertFails(job, reason);
@@ -173,16 +155,8 @@ final class ChartHooksIT {
                 .body();
         Files.writeString(dir.resolve("token"), Member.JSON.readTree(issued).requiredAt("/status/token").asText());
         String port = Integer.toString(api.port());
-        Map<String, String> variables = new HashMap<>(Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1", "KUBERNETES_SERVICE_PORT", port,
-                "PATH", Dist.HOME.resolve("bin") + ":" + System.getenv("PATH"), "RAFTCTL_JAVA_OPTS", "-Draftctl.serviceAccount=" + dir,
-                "RAFTCTL_ENDPOINTS", cluster.members.getFirst().clientUrl));
-        for (JsonNode variable : pod.at("/containers/0/env")) {
-            JsonNode source = variable.at("/valueFrom/configMapKeyRef");
-            if (!source.isMissingNode()) {
-                JsonNode map = Member.JSON.readTree(api.send("GET", core("configmaps/" + source.path("name").asText()), "").body());
-                variables.put(variable.path("name").asText(), map.path("data").path(source.path("key").asText()).asText());
-            }
-        }
+        Map<String, String> variables = Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1", "KUBERNETES_SERVICE_PORT", port,
+                "PATH", Dist.HOME.resolve("bin") + ":" + System.getenv("PATH"), "RAFTCTL_JAVA_OPTS", "-Draftctl.serviceAccount=" + dir);
         return new BackgroundProcess(Stream.of("command", "args").flatMap(key -> pod.at("/containers/0/" + key).valueStream())
                 .map(word -> word.asText().replace("$(KUBERNETES_SERVICE_HOST)", "127.0.0.1").replace("$(KUBERNETES_SERVICE_PORT)", port))
                 .toList(), dir, variables);

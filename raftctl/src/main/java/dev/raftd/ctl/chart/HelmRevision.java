@@ -1,13 +1,11 @@
 package dev.raftd.ctl.chart;
 
 import org.jspecify.annotations.Nullable;
-import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.Map;
 import dev.raftd.ctl.chart.KubernetesApi.Kind;
 
 /// Helm's record of the revision that a hook belongs to. After Ctrl-C or a timeout, Helm marks it as failed, but leaves the hook running.
-public final class HelmRevision {
+final class HelmRevision {
     private final KubernetesApi api;
     private final String record;
 
@@ -17,18 +15,8 @@ public final class HelmRevision {
         this.record = record;
     }
 
-    /// Returns null outside of a hook that names its revision. Unlike a flag, the variable does not break an older image.
-    public static @Nullable HelmRevision ofHook(Map<String, String> variables, Consumer<String> log) throws HookException {
-        String record = variables.getOrDefault("CHART_HELM_RECORD", "");
-        if (record.isEmpty()) {
-            return null;
-        }
-        return new HelmRevision(KubernetesApi.inPod(variables.getOrDefault("KUBERNETES_SERVICE_HOST", "kubernetes.default.svc"),
-                Integer.parseInt(variables.getOrDefault("KUBERNETES_SERVICE_PORT", "443")), log), record);
-    }
-
     /// Throws unless Helm still waits for the hook.
-    public void requirePending() throws HookException {
+    void requirePending() throws HookException {
         if (record.isEmpty()) {
             return;
         }

@@ -61,7 +61,7 @@ final class ChartHookCommand {
         return ExitCode.OK;
     }
 
-    static CommandException refusal(String code, HookException e) {
+    private static CommandException refusal(String code, HookException e) {
         return new CommandException(ExitCode.REFUSED, code, String.valueOf(e.getMessage()), e.next());
     }
 

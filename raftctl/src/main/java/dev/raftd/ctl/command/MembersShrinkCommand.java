@@ -1,7 +1,5 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.ctl.chart.HookException;
-import dev.raftd.ctl.chart.HelmRevision;
 import dev.raftd.MemberIds;
 import dev.raftd.api.ChangePreview.ConfigStage;
 import dev.raftd.api.ErrorCode;
@@ -113,7 +111,6 @@ final class MembersShrinkCommand implements Callable<Integer> {
     /// @return the members if nothing is left to do
     private @Nullable MembersResponse step(Cluster cluster)
             throws CommandException, RequestException, ShrinkPlan.NotNow, InterruptedException {
-        requirePendingUpgrade();
         MembersResponse members = cluster.members();
         // only a preview has the leader's view of the members' health
         ConfigStage now = cluster.preview(MembershipChange.remove(members.members().getFirst().id())).stages().getFirst();
@@ -140,18 +137,6 @@ final class MembersShrinkCommand implements Callable<Integer> {
         cluster.change(MembershipChange.remove(next.id()), false);
         report("removed " + describe(next));
         return null;
-    }
-
-    /// Comes before the plan, which would be outdated after a long wait for the API server.
-    private void requirePendingUpgrade() throws CommandException {
-        try {
-            HelmRevision revision = HelmRevision.ofHook(invocation.session().environment(), this::report);
-            if (revision != null) {
-                revision.requirePending();
-            }
-        } catch (HookException e) {
-            throw ChartHookCommand.refusal("upgrade_cancelled", e);
-        }
     }
 
     /// Repeats the request, because clients connect again until the load balancer has noticed.

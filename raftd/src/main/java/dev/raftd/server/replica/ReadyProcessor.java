@@ -33,7 +33,6 @@ import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.CommandCodec;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.KvStore;
-import dev.raftd.server.kv.MemberInfo;
 import dev.raftd.server.kv.Proposal;
 import dev.raftd.server.kv.ProposalOrigin;
 import dev.raftd.server.kv.Requester;
@@ -52,10 +51,8 @@ import dev.raftd.server.statecheck.HashRing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 

@@ -1,11 +1,9 @@
 package dev.raftd.server.transport;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import dev.raftd.MemberIds;
 import dev.raftd.api.ApiJson;
 import dev.raftd.api.MembersResponse;
-import dev.raftd.api.Problem;
 import dev.raftd.raftpb.Codec;
 import dev.raftd.raftpb.CodecException;
 import dev.raftd.raftpb.Message;
@@ -35,7 +33,6 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
@@ -586,7 +583,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         if (json == null) {
             return PeerResponses.problem(PeerRejection.UNAVAILABLE, "the members are not known yet");
         }
-        FullHttpResponse found = PeerResponses.response(HttpResponseStatus.OK, "application/json", Unpooled.copiedBuffer(json, StandardCharsets.UTF_8));
+        FullHttpResponse found = PeerResponses.response(HttpResponseStatus.OK, "application/json",
+                Unpooled.copiedBuffer(json, StandardCharsets.UTF_8));
         found.headers().set("X-Etcd-Cluster-Id", Long.toHexString(Long.parseUnsignedLong(server.config().clusterId(), 16)));
         return found;
     }

@@ -1,5 +1,7 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.why.ClusterEvidence;
+import dev.raftd.why.HealthCheck;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.api.WriteResponse;
