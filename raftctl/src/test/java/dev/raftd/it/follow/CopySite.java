@@ -59,9 +59,9 @@ final class CopySite implements AutoCloseable {
     }
 
     /// A cluster of one member that is no copy.
-    StoreProcess raftd() throws IOException {
+    StoreProcess raftd(String... flags) throws IOException {
         StoreProcess raftd = create(Launcher.RAFTD_START, 1);
-        return raftd.start("--peers=1=" + raftd.peerUrl());
+        return raftd.start(flags(List.of("--peers=1=" + raftd.peerUrl()), flags));
     }
 
     StoreProcess copyOf(StoreProcess source, String... flags) throws IOException {

@@ -186,7 +186,7 @@ final class CopyStartIT {
                 .start();
         try {
             String url = "http://127.0.0.1:" + fake.getPort();
-            assertThat(refusal(UNAVAILABLE, "--follow=" + url)).endsWith(url + " runs etcd " + version + "; a copy needs 3.4.34, 3.5.16 or "
+            assertThat(refusal(UNAVAILABLE, "--follow=" + url)).endsWith(url + " runs etcd " + version + "; a copy needs 3.4.36, 3.5.18 or "
                     + "a later release, up to 3.7; upgrade the source, or move a snapshot with 'raftd restore'");
         } finally {
             fake.shutdownNow();

@@ -67,6 +67,8 @@ public final class HashKv {
         private final List<KeyVersion> outdated = new ArrayList<>();
         private boolean anyKeyExists;
         private @Nullable KeyVersion last;
+        /// Whether the requested revision has deleted the current key. etcd then overlooks that it has put the key again.
+        private boolean isDeleted;
 
         Selection(long compacted, long revision, boolean keepsLastTombstones) {
             this.compacted = compacted;
@@ -80,24 +82,28 @@ public final class HashKv {
                 KeyVersion before = last;
                 last = version;
                 if (before != null) {
-                    add(before, !before.key().equals(version.key()));
+                    add(before, before.key().equals(version.key()) ? version : null);
                 }
             }
             return true;
         }
 
-        private void add(KeyVersion version, boolean newest) {
-            if (version.isTombstone() && version.modRevision() == compacted) {
+        /// @param next the next version of the same key
+        private void add(KeyVersion version, @Nullable KeyVersion next) {
+            boolean isOverlooked = isDeleted && !keepsLastTombstones;
+            isDeleted = next != null && (isDeleted || (version.isTombstone() && version.modRevision() == revision));
+            // of the compacted revision, etcd keeps only the last event of each key
+            if (version.modRevision() == compacted && (version.isTombstone() || (next != null && next.modRevision() == compacted))) {
                 return;
             }
-            boolean current = newest && (!version.isTombstone() || (keepsLastTombstones && version.modRevision() == revision));
-            anyKeyExists |= current;
+            boolean current = next == null && (!version.isTombstone() || (keepsLastTombstones && version.modRevision() == revision));
+            anyKeyExists |= current && !isOverlooked;
             (current || version.modRevision() > compacted ? included : outdated).add(version);
         }
 
         List<KeyVersion> end(boolean hasBumpRecord) {
             if (last != null) {
-                add(last, true);
+                add(last, null);
             }
             if (!anyKeyExists && !hasBumpRecord) {
                 included.addAll(outdated);

@@ -1,5 +1,6 @@
 package dev.raftd.server.follow;
 
+import dev.raftd.api.ErrorCode;
 import dev.raftd.server.kv.FollowCommand;
 import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.StoreRefusal;
@@ -28,7 +29,8 @@ record CopyContext(CopySettings settings, CopyHost host, SourceMember.Dialer dia
         private final @Nullable StoreRefusal refusal;
 
         private NotApplied(Failure failure, @Nullable StoreRefusal refusal) {
-            super("the copy cannot store a change: " + failure.detail() + "; " + next(refusal));
+            super("the copy cannot store a change: " + failure.detail() + "; " + (failure.code() == ErrorCode.BODY_TOO_LARGE
+                    ? "delete that value on the source, compact it, and start a new copy" : next(refusal)));
             this.refusal = refusal;
         }
 

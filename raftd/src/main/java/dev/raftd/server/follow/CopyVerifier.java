@@ -93,7 +93,13 @@ record CopyVerifier(CopyContext context, long term, long request, long watchedMe
         }
         try (StoreView view = context.host().store()) {
             if (view.compactedRevision() == source.compacted()) {
-                return new HashPair(source, context.settings().hasher().hash(view, source.revision()));
+                HashPair hashes = new HashPair(source, context.settings().hasher().hash(view, source.revision()));
+                if (hashes.copy != source.hash() && source.compacted() > 0 && !hasOlderKey(view, source.revision())) {
+                    throw new SourceException(SourceFault.REFUSED, "the hashes differ at revision " + source.revision()
+                            + ", but that of an etcd without keys also covers what its compaction has not removed yet; "
+                            + "repeat this when the compaction has ended, or when the source has keys again");
+                }
+                return hashes;
             }
             if (attempt == HASHES_MAX || !context.follow().isForwarding()) {
                 throw new SourceException(SourceFault.REFUSED, "the source is compacted at revision " + source.compacted()
@@ -102,6 +108,16 @@ record CopyVerifier(CopyContext context, long term, long request, long watchedMe
             }
         }
         return hashes(member, attempt + 1);
+    }
+
+    /// Whether a key exists both before and at a revision. etcd's hash overlooks one that the revision deletes and creates again.
+    private static boolean hasOlderKey(StoreView view, long revision) {
+        boolean[] isFound = {false};
+        view.keysAt(revision, version -> {
+            isFound[0] = version.createRevision() < revision;
+            return !isFound[0];
+        });
+        return isFound[0];
     }
 
     private Verification equal(Candidate candidate, SourceMember.KeysHash hash, @Nullable Verification other)

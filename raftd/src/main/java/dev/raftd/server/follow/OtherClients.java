@@ -1,5 +1,7 @@
 package dev.raftd.server.follow;
 
+import java.util.Objects;
+import java.util.function.LongSupplier;
 import dev.raftd.server.follow.SourceMember.SourceUse;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,6 +15,7 @@ final class OtherClients {
     private static final int SAMPLES = 10;
     private static final long SAMPLE_PAUSE_MILLIS = 200;
     private static final String SKIP = "or add --skip-client-check if you are sure that no client needs the source";
+    private static final String UPGRADE = "upgrade the source if it runs etcd 3.6.0 to 3.6.5, which count only one listen URL";
     private static final String MOVE = "; move all clients to the copy first, " + SKIP;
 
     private final CopyClock clock;
@@ -26,7 +29,9 @@ final class OtherClients {
     }
 
     /// Takes two seconds. The copy has one lasting stream: its watch.
-    void observe() throws SourceException {
+    ///
+    /// @param watchedMember the id of the member that serves it
+    void observe(LongSupplier watchedMember) throws SourceException {
         try {
             source.requireAllVoters();
         } catch (SourceException e) {
@@ -36,14 +41,29 @@ final class OtherClients {
             requireNoCalls();
             clock.sleep(SAMPLE_PAUSE_MILLIS);
         }
+        requireCompleteMetrics(watchedMember.getAsLong());
         long watches = samples.values().stream().mapToLong(uses -> median(uses, SourceUse::watches)).sum() - 1;
         long keepAlives = samples.values().stream().mapToLong(uses -> median(uses, SourceUse::keepAlives)).sum();
         if (watches > 0 || keepAlives > 0) {
             List<String> urls = samples.entrySet().stream()
                     .filter(member -> median(member.getValue(), use -> use.watches() + use.keepAlives()) > 0).map(Map.Entry::getKey)
                     .toList();
-            throw SwitchChecks.obstacle("other clients have streams open on the source (watches: " + Math.max(0, watches)
+            throw SwitchChecks.obstacle("other clients have streams open on the source (watches: " + watches
                     + ", keep-alives: " + keepAlives + "), at " + String.join(" or ", urls) + MOVE);
+        }
+    }
+
+    private void requireCompleteMetrics(long watchedMember) throws SourceException {
+        boolean showsOwnWatch = false;
+        for (Map.Entry<String, SourceMember> member : source.byUrl().entrySet()) {
+            List<SourceUse> uses = Objects.requireNonNull(samples.get(member.getKey()));
+            if (median(uses, SourceUse::uncountedStreams) > 0) {
+                throw unknown(SwitchChecks.obstacle("the metrics of " + member.getKey() + " lack some of its streams; " + UPGRADE));
+            }
+            showsOwnWatch |= member.getValue().facts().memberId() == watchedMember && median(uses, SourceUse::watches) > 0;
+        }
+        if (!showsOwnWatch) {
+            throw unknown(SwitchChecks.obstacle("its metrics do not show the copy's own watch; check 'raftctl follow status', " + UPGRADE));
         }
     }
 

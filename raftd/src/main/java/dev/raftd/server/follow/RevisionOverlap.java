@@ -1,5 +1,6 @@
 package dev.raftd.server.follow;
 
+import java.util.stream.LongStream;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
 import dev.raftd.server.kv.StoreView;
@@ -9,24 +10,42 @@ import java.util.TreeMap;
 /// The revision at which a watch resumes, as the source sends it. It shows whether the source still has the copy's history: a restored
 /// etcd keeps its cluster id, and accepts a watch from any revision.
 final class RevisionOverlap {
-    /// The hash of each key's last event.
-    private final Map<Bytes, Long> copied = new TreeMap<>();
-    private final Map<Bytes, Long> received = new TreeMap<>();
+    /// The last event of each key. It keeps only hashes, because one revision can delete all keys of the store.
+    private static final class LastEvents {
+        private final LongStream.Builder keys = LongStream.builder();
+        private final Map<Long, Long> puts = new TreeMap<>();
+
+        /// @param hash 0 for a deletion
+        void add(Bytes key, long hash) {
+            long keyHash = StoreView.hashOf(new KeyValue(key, Bytes.EMPTY, 1, 1, 1, 0));
+            keys.add(keyHash);
+            puts.compute(keyHash, (_, _) -> hash == 0 ? null : hash);
+        }
+
+        long sum() {
+            return keys.build().sorted().distinct().sum() + puts.values().stream().mapToLong(Long::longValue).sum();
+        }
+    }
+
+    private final long copied;
+    private final LastEvents received = new LastEvents();
 
     /// Covers the view's revision.
     RevisionOverlap(StoreView view) {
+        LastEvents events = new LastEvents();
         view.events(view.revision(), version -> {
-            copied.put(version.key(), version.hash());
+            events.add(version.key(), version.hash());
             return true;
         });
+        copied = events.sum();
     }
 
     void add(KeyValue event) {
-        received.put(event.key(), StoreView.hashOf(event));
+        received.add(event.key(), StoreView.hashOf(event));
     }
 
-    /// Call it after the source has sent all events of the revision.
+    /// Call it once, after the source has sent all events of the revision.
     boolean agrees() {
-        return copied.equals(received);
+        return copied == received.sum();
     }
 }

@@ -18,7 +18,15 @@ public interface SourceMember extends AutoCloseable {
     /// @param quotaBytes 0 if the version does not report it
     /// @param corruptIds the member ids of the CORRUPT alarms
     record Facts(long clusterId, long memberId, String version, boolean isLeader, long sizeBytes, long quotaBytes, boolean hasSpaceAlarm,
-            List<Long> corruptIds) {}
+            List<Long> corruptIds) {
+        /// Null unless the version is accepted, but unsafe.
+        public @Nullable String versionWarning() {
+            return version.matches("3\\.(4\\.3[45]|5\\.1[67])(\\D.*)?")
+                    ? "etcd " + version + " can lose a deletion at its compacted revision when it restarts, which can stop the copy; "
+                            + "upgrade the source to 3.4.36, 3.5.18 or a later release"
+                    : null;
+        }
+    }
 
     /// @param grantedSeconds   0 if the lease does not exist
     /// @param remainingSeconds rounded towards 0; negative if the lease is overdue or does not exist
@@ -33,7 +41,12 @@ public interface SourceMember extends AutoCloseable {
     /// @param otherCalls the calls since its start that no copy has made
     /// @param watches    open streams, including those of the copy; likewise the keep-alives
     /// @param quotaBytes 0 if it is not reported
-    record SourceUse(long otherCalls, long watches, long keepAlives, long quotaBytes) {}
+    /// @param uncountedStreams the streams since its start that are known to be missing from these numbers
+    record SourceUse(long otherCalls, long watches, long keepAlives, long quotaBytes, long uncountedStreams) {
+        public SourceUse(long otherCalls, long watches, long keepAlives, long quotaBytes) {
+            this(otherCalls, watches, keepAlives, quotaBytes, 0);
+        }
+    }
 
     record SourceVoter(long id, List<String> clientUrls) {}
 

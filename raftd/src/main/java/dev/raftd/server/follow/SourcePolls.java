@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// The leader's polls, verifications and switches. [#run] and [#runUsers] are each confined to one thread.
 final class SourcePolls {
     private static final long TICK_MILLIS = 100;
+    private static final long QUOTA_MILLIS = 60_000;
     /// A poll that was slow because of an election must not delay the next one for long.
     private static final Rest FAST = new Rest(1_000, 10_000);
     private static final Rest SLOW = new Rest(5_000, 10_000);
@@ -31,6 +32,10 @@ final class SourcePolls {
     /// Kept, so that a failed commit does not hash the source again.
     private FollowState.@Nullable Verification last;
     private volatile List<String> warnings = List.of();
+    private long quotaBytes;
+    /// The connection on which the quota was read.
+    private @Nullable SourceMember quotaMember;
+    private long quotaDueMillis;
 
     SourcePolls(CopyContext context, LongSupplier watchedMember) {
         this.context = context;
@@ -86,7 +91,7 @@ final class SourcePolls {
             return;
         }
         begunRequest = attempt.request();
-        new SwitchRun(context, attempt).run(new SwitchChecks(context, attempt, () -> verify(term, attempt.request())));
+        new SwitchRun(context, attempt).run(new SwitchChecks(context, attempt, watchedMember, () -> verify(term, attempt.request())));
     }
 
     private FollowState.Verification verify(long term, long request) throws NotApplied {
@@ -105,6 +110,13 @@ final class SourcePolls {
     }
 
     private void check(SourceMember member) throws SourceException {
-        warnings = SwitchWarnings.ofSource(member.refresh(), member.voters().size(), context);
+        SourceMember.Facts facts = member.refresh();
+        // the metrics are large, and only a restart changes the quota
+        if (!member.equals(quotaMember) || context.clock().now() >= quotaDueMillis) {
+            quotaBytes = SwitchChecks.quotaBytes(member);
+            quotaMember = member;
+            quotaDueMillis = context.clock().now() + QUOTA_MILLIS;
+        }
+        warnings = SwitchWarnings.ofSource(facts, quotaBytes, member.voters().size(), context);
     }
 }

@@ -1,5 +1,6 @@
 package dev.raftd.server.follow;
 
+import java.util.function.LongSupplier;
 import dev.raftd.server.follow.CopyContext.NotApplied;
 import dev.raftd.server.follow.SourceException.SourceFault;
 import dev.raftd.server.kv.FollowState;
@@ -8,7 +9,7 @@ import dev.raftd.server.kv.SwitchAttempt;
 import java.util.List;
 
 /// What must hold before a switch pauses any write.
-record SwitchChecks(CopyContext context, SwitchAttempt attempt, Verifier verifier) {
+record SwitchChecks(CopyContext context, SwitchAttempt attempt, LongSupplier watchedMember, Verifier verifier) {
     private static final long LAG_MILLIS_MAX = 200;
     /// One slow commit is no lag.
     private static final int LAG_SAMPLES = 5;
@@ -31,7 +32,7 @@ record SwitchChecks(CopyContext context, SwitchAttempt attempt, Verifier verifie
         }
         OtherClients clients = attempt.options().skipsClients() ? null : new OtherClients(context.clock(), source);
         if (clients != null) {
-            clients.observe();
+            clients.observe(watchedMember);
         }
         FollowState.Verification verification = verifier.verify();
         if (verification.verdict() != FollowState.Verdict.EQUAL) {
@@ -56,7 +57,7 @@ record SwitchChecks(CopyContext context, SwitchAttempt attempt, Verifier verifie
     }
 
     /// etcd 3.4 and 3.5 report it only in their metrics; 0 if it is unknown.
-    private static long quotaBytes(SourceMember member) {
+    static long quotaBytes(SourceMember member) {
         try {
             return member.facts().quotaBytes() > 0 ? member.facts().quotaBytes() : member.use().quotaBytes();
         } catch (SourceException e) {

@@ -1,5 +1,6 @@
 package dev.raftd.server.follow;
 
+import java.util.Optional;
 import dev.raftd.ByteSizes;
 import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.StoreState;
@@ -42,15 +43,15 @@ final class SwitchWarnings {
         return limit > 0 && bytes >= FILL_MAX * StoreState.fullBytes(limit);
     }
 
-    static List<String> ofSource(SourceMember.Facts facts, int voters, CopyContext copy) {
+    static List<String> ofSource(SourceMember.Facts facts, long sourceQuota, int voters, CopyContext copy) {
         List<String> warnings = new ArrayList<>();
         if (copy.host().voters() < voters) {
             warnings.add("the source has " + voters + " voters, but this cluster has " + copy.host().voters()
                     + "; add members with 'raftctl members add'");
         }
         long quota = copy.host().state().quotaBytes();
-        if (quota > 0 && quota < facts.quotaBytes()) {
-            warnings.add("the source may grow to " + ByteSizes.exact(facts.quotaBytes()) + ", but this cluster only to "
+        if (quota > 0 && quota < sourceQuota) {
+            warnings.add("the source may grow to " + ByteSizes.exact(sourceQuota) + ", but this cluster only to "
                     + ByteSizes.exact(quota) + "; raise --quota on all members");
         }
         if (!copy.settings().limits().hasTls() && copy.urls().stream().anyMatch(url -> url.startsWith("https:"))) {
@@ -58,6 +59,7 @@ final class SwitchWarnings {
         }
         alarms(facts, copy.follow().attempt())
                 .forEach(alarm -> warnings.add("the source has the alarm " + alarm + ", which is not copied; " + ALARM_NEXT));
+        Optional.ofNullable(facts.versionWarning()).ifPresent(warnings::add);
         if (facts.version().startsWith("3.4.")) {
             warnings.add("etcd 3.4 does not report changes of users and roles; run 'raftctl follow verify' to copy them, "
                     + "and change none during the switch");

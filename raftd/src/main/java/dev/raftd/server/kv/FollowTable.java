@@ -1,5 +1,6 @@
 package dev.raftd.server.kv;
 
+import java.util.function.Consumer;
 import dev.raftd.Invariant;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
@@ -182,70 +183,83 @@ final class FollowTable {
             contents.set(SystemTable.STAGED_EVENTS, Contents.id(part.offset() + (long) part.events().size()), FollowCodec.row(part));
             return null;
         }
-        List<KeyValue> events = new ArrayList<>();
-        staged(0).forEach(row -> events.addAll(FollowCodec.part(row.row()).events()));
-        events.addAll(part.events());
+        StoreRefusal refusal = commit(now, part);
         dropStagedAfter(0);
-        List<StoreChange> changes = changes(events);
-        StoreRefusal refusal = changes == null ? StoreRefusal.OTHER_HISTORY : store.commitIfItFits(changes);
-        if (refusal == null) {
-            events.forEach(this::addLeaseOf);
-            set(now.with(now.peaks().max(peaks(events))));
-        }
         return refusal;
     }
 
-    /// The parts that end after an offset.
-    private List<View.TableRow> staged(long offset) {
-        List<View.TableRow> rows = new ArrayList<>();
-        try (View view = versions.writerView()) {
-            view.rows(SystemTable.STAGED_EVENTS, Bytes.EMPTY, Contents.id(offset + 1), rows::add);
+    /// Checks all parts, and then applies them. It decodes one at a time, because events take several times the memory of their rows.
+    private @Nullable StoreRefusal commit(FollowState now, FollowCommand.CopyEvents last) {
+        List<Bytes> ids = staged(0);
+        List<StoreChange> checked = new ArrayList<>();
+        StoreRefusal refusal = check(ids, last, ids.isEmpty() ? checked::addAll : _ -> {});
+        if (refusal != null) {
+            return refusal;
         }
-        return rows;
+        Peaks size = new Peaks(0, 0);
+        for (Bytes id : ids) {
+            FollowCommand.CopyEvents part = stagedPart(id);
+            contents.set(SystemTable.STAGED_EVENTS, id, null);
+            size = commitPart(part, changes(part), size);
+        }
+        set(now.with(now.peaks().max(commitPart(last, ids.isEmpty() ? checked : changes(last), size))));
+        return null;
+    }
+
+    private @Nullable StoreRefusal check(List<Bytes> ids, FollowCommand.CopyEvents last, Consumer<List<StoreChange>> checked) {
+        long added = 0;
+        long onDisk = 0;
+        try (View view = versions.writerView()) {
+            CopiedChanges copied = new CopiedChanges(view);
+            for (int i = 0; i <= ids.size(); i++) {
+                List<StoreChange> changes = copied.of(i < ids.size() ? stagedPart(ids.get(i)) : last);
+                if (changes == null) {
+                    return StoreRefusal.OTHER_HISTORY;
+                }
+                for (StoreChange change : changes) {
+                    added += StoreSpace.addedBytes(change);
+                    onDisk += change.after().diskBytes();
+                }
+                checked.accept(changes);
+            }
+            return store.space(view).check(added, onDisk);
+        }
+    }
+
+    private List<StoreChange> changes(FollowCommand.CopyEvents checked) {
+        try (View view = versions.writerView()) {
+            return Objects.requireNonNull(new CopiedChanges(view).of(checked));
+        }
+    }
+
+    /// Returns the size of the revision so far.
+    private Peaks commitPart(FollowCommand.CopyEvents part, List<StoreChange> changes, Peaks earlier) {
+        store.commitCopied(part.revision(), changes);
+        List<KeyValue> events = part.events();
+        events.forEach(this::addLeaseOf);
+        return plus(earlier, events);
+    }
+
+    private FollowCommand.CopyEvents stagedPart(Bytes id) {
+        return FollowCodec.part(Objects.requireNonNull(contents.row(SystemTable.STAGED_EVENTS, id)));
+    }
+
+    /// The ids of the parts that end after an offset.
+    private List<Bytes> staged(long offset) {
+        List<Bytes> ids = new ArrayList<>();
+        try (View view = versions.writerView()) {
+            view.rows(SystemTable.STAGED_EVENTS, Bytes.EMPTY, Contents.id(offset + 1), row -> ids.add(row.id()));
+        }
+        return ids;
     }
 
     private void dropStagedAfter(long offset) {
-        staged(offset).forEach(row -> contents.set(SystemTable.STAGED_EVENTS, row.id(), null));
+        staged(offset).forEach(id -> contents.set(SystemTable.STAGED_EVENTS, id, null));
     }
 
-    /// Null if an event does not follow from the key's previous version.
-    private @Nullable List<StoreChange> changes(List<KeyValue> events) {
-        long revision = store.revision() + 1;
-        List<StoreChange> changes = new ArrayList<>(events.size());
-        // one revision can change a key several times
-        Map<Bytes, KeyVersion> changed = new TreeMap<>();
-        try (View view = versions.writerView()) {
-            for (KeyValue event : events) {
-                KeyVersion previous = changed.containsKey(event.key()) ? changed.get(event.key()) : view.get(event.key(), View.NEWEST);
-                KeyVersion before = previous == null || previous.isTombstone() ? null : previous;
-                if (!follows(event, before, revision)) {
-                    return null;
-                }
-                KeyVersion after = version(event, revision, changes.size());
-                changes.add(new StoreChange(before, after, event.value()));
-                changed.put(event.key(), after);
-            }
-        }
-        return changes;
-    }
-
-    private static boolean follows(KeyValue event, @Nullable KeyVersion before, long revision) {
-        if (before == null) {
-            return event.version() == 1 && event.createRevision() == revision;
-        }
-        return event.version() == 0 || (event.version() == before.version() + 1 && event.createRevision() == before.createRevision());
-    }
-
-    private static KeyVersion version(KeyValue event, long revision, int sub) {
-        return event.version() == 0
-                ? KeyVersion.tombstone(event.key(), revision, sub)
-                : KeyVersion.put(event.key(), event.value(),
-                        new VersionMetadata(revision, sub, event.createRevision(), event.version(), event.lease(), StateHash.of(event)));
-    }
-
-    private static Peaks peaks(List<KeyValue> events) {
-        long bytes = 0;
-        long puts = 0;
+    private static Peaks plus(Peaks earlier, List<KeyValue> events) {
+        long bytes = earlier.bytes();
+        long puts = earlier.puts();
         for (KeyValue event : events) {
             if (event.version() != 0) {
                 bytes += event.key().size() + event.value().size();

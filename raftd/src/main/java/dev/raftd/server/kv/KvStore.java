@@ -518,35 +518,30 @@ public final class KvStore {
         }
     }
 
-    private StoreSpace space(View view) {
+    StoreSpace space(View view) {
         return new StoreSpace(view.usage(), membership, hasSpaceAlarm);
     }
 
-    /// Creates the next revision from the changes of a copy's source. The quotas of prefixes do not apply, because a copy cannot skip one.
-    @Nullable
-    StoreRefusal commitIfItFits(List<StoreChange> changes) {
-        StoreRefusal noSpace;
-        try (View view = versions.writerView()) {
-            noSpace = space(view).check(changes);
-        }
-        if (noSpace == null) {
-            commit(changes);
-            int deletes = (int) changes.stream().filter(change -> change.after().isTombstone()).count();
-            observer.written(changes.size() - deletes, deletes);
-        }
-        return noSpace;
+    /// Adds a part of a copied revision.
+    void commitCopied(long copied, List<StoreChange> changes) {
+        revision = copied;
+        changes.forEach(this::add);
+        int deletes = (int) changes.stream().filter(change -> change.after().isTombstone()).count();
+        observer.written(changes.size() - deletes, deletes);
     }
 
     private void commit(List<StoreChange> changes) {
         if (!changes.isEmpty()) {
             revision++;
-            for (StoreChange change : changes) {
-                contents.add(values.placed(change));
-                LeaseTable.update(contents, change);
-                grownBytes += change.grownBytes();
-                unaccountedChanges += Math.max(1, change.after().size() / BYTES_PER_CHANGE);
-            }
+            changes.forEach(this::add);
         }
+    }
+
+    private void add(StoreChange change) {
+        contents.add(values.placed(change));
+        LeaseTable.update(contents, change);
+        grownBytes += change.grownBytes();
+        unaccountedChanges += Math.max(1, change.after().size() / BYTES_PER_CHANGE);
     }
 
     private WriteResult grant(Lease lease) {

@@ -12,10 +12,14 @@ record StoreSpace(Usage usage, Membership membership, boolean hasAlarm) {
         long added = 0;
         long onDisk = 0;
         for (StoreChange change : changes) {
-            added += change.after().isTombstone() ? 0 : change.after().size() + LeaseTable.addedBytes(change);
+            added += addedBytes(change);
             onDisk += change.after().diskBytes();
         }
         return check(added, onDisk);
+    }
+
+    static int addedBytes(StoreChange change) {
+        return change.after().isTombstone() ? 0 : change.after().size() + LeaseTable.addedBytes(change);
     }
 
     /// @param onDisk the part of `added` that does not count towards the index

@@ -264,6 +264,11 @@ public final class StoreView implements AutoCloseable {
         return event.version() == 0 ? 0 : StateHash.of(event);
     }
 
+    /// Visits the keys that exist at a revision that passes [#check].
+    public void keysAt(long revision, Visitor<KeyVersion> visitor) {
+        view.range(KeyRange.ALL.from(), KeyRange.ALL.to(), revision, visitor);
+    }
+
     /// Visits every version that is not compacted, including tombstones, sorted by key and from old to new.
     public void versions(KeyRange keys, Visitor<KeyVersion> visitor) {
         view.versions(keys.from(), keys.to(), visitor);

@@ -57,6 +57,8 @@ final class SimSource implements SourceMember.Dialer {
     private final Map<String, MemberCondition> conditions = new TreeMap<>();
     /// Changes whenever the watches of a member end or hang.
     private final Map<String, Integer> epochs = new TreeMap<>();
+    /// The member that serves the newest watch.
+    private String watchedUrl = "";
     private final RepairWorld world;
     private final SeededRandom random;
     private final LongConsumer sleep;
@@ -170,7 +172,7 @@ final class SimSource implements SourceMember.Dialer {
 
         @Override
         public SourceUse use() throws SourceException {
-            return call(_ -> new SourceUse(otherCalls, url.equals(URLS.getFirst()) ? 1 : 0, 0, 0));
+            return call(_ -> new SourceUse(otherCalls, url.equals(watchedUrl) ? 1 : 0, 0, 0));
         }
 
         @Override
@@ -266,6 +268,7 @@ final class SimSource implements SourceMember.Dialer {
         SimWatch(String url, long first) {
             this.url = url;
             this.first = first;
+            watchedUrl = url;
             epoch = epochs.getOrDefault(url, 0);
             next = first;
         }

@@ -37,6 +37,7 @@ public final class EtcdSource implements SourceMember {
     /// A hash and the start of a snapshot take time in proportion to the store.
     private static final Duration SCAN_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration SNAPSHOT_SILENCE = Duration.ofMinutes(1);
+    private static final int HASH_OF_NOTHING = 1_084_519_789;
 
     private final SourceChannel channel;
     private final SourceSession session;
@@ -112,7 +113,7 @@ public final class EtcdSource implements SourceMember {
 
     @Override
     public SourceUse use() throws SourceException {
-        return SourceMetrics.read(channel);
+        return SourceMetrics.read(channel, facts.version());
     }
 
     @Override
@@ -233,12 +234,18 @@ public final class EtcdSource implements SourceMember {
     /// Asks for the current revision, because etcd answers for a compacted one with the hash from before the compaction.
     @Override
     public KeysHash hash() throws SourceException {
+        KeysHash current = hashAt(0);
+        // after a compaction at revision 0, etcd answers with that compaction's hash instead
+        return current.hash() == HASH_OF_NOTHING && current.compacted() == 0 ? hashAt(revision()) : current;
+    }
+
+    private KeysHash hashAt(long asked) throws SourceException {
         try {
-            EtcdApi.HashKVResponse hash = session.call("Maintenance/HashKV", EtcdApi.HashKVRequest.getDefaultInstance(),
+            EtcdApi.HashKVResponse hash = session.call("Maintenance/HashKV", EtcdApi.HashKVRequest.newBuilder().setRevision(asked).build(),
                     EtcdApi.HashKVResponse.parser(), SCAN_TIMEOUT);
             requireCluster(hash.getHeader());
             long revision = hash.getHashRevision() != 0 ? hash.getHashRevision() : hash.getHeader().getRevision();
-            return new KeysHash(hash.getHash(), revision, Math.max(0, hash.getCompactRevision()));
+            return new KeysHash(hash.getHash(), asked != 0 ? asked : revision, Math.max(0, hash.getCompactRevision()));
         } catch (IOException e) {
             throw channel.errors().explain(e);
         }
@@ -251,10 +258,10 @@ public final class EtcdSource implements SourceMember {
 
     @Override
     public List<KeyValue> firstEvents(long revision) throws SourceException {
-        try (Responses<EtcdApi.WatchResponse> responses = openWatch(allKeysFrom(revision), SourceSession.CALL_TIMEOUT)) {
+        try (WatchCall watch = allKeysFrom(revision, SourceSession.CALL_TIMEOUT)) {
             Response response;
             do {
-                response = translate(responses.require());
+                response = translate(watch.next());
             } while (response.events().isEmpty() && response.compacted() == 0);
             return response.events();
         } catch (IOException e) {
@@ -262,8 +269,9 @@ public final class EtcdSource implements SourceMember {
         }
     }
 
-    private static EtcdApi.WatchCreateRequest.Builder allKeysFrom(long revision) {
-        return EtcdApi.WatchCreateRequest.newBuilder().setRangeEnd(FIRST_KEY).setStartRevision(revision).setFragment(true);
+    private WatchCall allKeysFrom(long revision, Duration silence) {
+        return new WatchCall(revision, (first, inFragments) -> openWatch(
+                EtcdApi.WatchCreateRequest.newBuilder().setRangeEnd(FIRST_KEY).setStartRevision(first).setFragment(inFragments), silence));
     }
 
     @Override
@@ -272,19 +280,18 @@ public final class EtcdSource implements SourceMember {
     }
 
     private ReadAheadWatch.SingleWatch singleWatch(long firstRevision) {
-        Responses<EtcdApi.WatchResponse> responses = openWatch(allKeysFrom(firstRevision), Duration.ZERO);
+        WatchCall watch = allKeysFrom(firstRevision, Duration.ZERO);
         return new ReadAheadWatch.SingleWatch() {
-            private volatile boolean isCancelled;
             private long sourceRevision;
 
             @Override
             public Response next() throws SourceException {
                 try {
-                    EtcdApi.WatchResponse response = responses.require();
+                    EtcdApi.WatchResponse response = watch.next();
                     sourceRevision = response.getHeader().getRevision();
                     return translate(response);
                 } catch (IOException e) {
-                    throw isCancelled
+                    throw watch.isCancelled()
                             ? channel.errors().failure(SourceFault.UNREACHABLE, "sends no events", "check the source and the network")
                             : channel.errors().explain(e);
                 }
@@ -297,13 +304,12 @@ public final class EtcdSource implements SourceMember {
 
             @Override
             public void cancel() {
-                isCancelled = true;
-                responses.cancel();
+                watch.cancel();
             }
 
             @Override
             public void close() {
-                responses.close();
+                watch.close();
             }
         };
     }

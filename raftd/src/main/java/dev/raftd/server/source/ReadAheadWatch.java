@@ -13,6 +13,8 @@ final class ReadAheadWatch implements EventStream {
     static final int BATCH_REVISIONS = 1_000;
     /// Each one can buffer 16 MiB.
     static final int WATCHES_MAX = 4;
+    /// A larger batch takes longer to copy than to scan, and etcd would hold one encoded batch for each watch.
+    private static final long BATCH_BYTES_MAX = 16 << 20;
 
     /// One watch of the source. Its first response confirms its creation, and has no events.
     interface SingleWatch extends EventStream {
@@ -30,6 +32,7 @@ final class ReadAheadWatch implements EventStream {
     private long delivered;
     /// The source's revision if the last batch was full; otherwise 0.
     private long backlogEnd;
+    private long batchBytes;
 
     ReadAheadWatch(long firstRevision, LongFunction<SingleWatch> opener) {
         this.opener = opener;
@@ -44,9 +47,11 @@ final class ReadAheadWatch implements EventStream {
         }
         SingleWatch current = watches.getFirst().watch;
         Response response = current.next();
+        response.events().forEach(event -> batchBytes += event.key().size() + event.value().size());
         if (!response.isFragment() && !response.events().isEmpty()) {
             long last = response.events().getLast().modRevision();
-            backlogEnd = last - delivered == BATCH_REVISIONS ? current.sourceRevision() : 0;
+            backlogEnd = last - delivered == BATCH_REVISIONS && batchBytes <= BATCH_BYTES_MAX ? current.sourceRevision() : 0;
+            batchBytes = 0;
             delivered = last;
             switchWatch();
         }

@@ -1,5 +1,6 @@
 package dev.raftd.server.source;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import dev.raftd.api.NoDelaySocketFactory;
@@ -42,6 +43,7 @@ final class SourceChannel implements AutoCloseable {
     private static final int PREFIX_BYTES = 5;
     /// Enough for the ids of five million leases.
     private static final int MESSAGE_BYTES_MAX = 64 << 20;
+    private static final int PIECE_BYTES = 256 << 10;
 
     /// The server has ended a call with an error.
     static final class StatusException extends IOException {
@@ -56,6 +58,11 @@ final class SourceChannel implements AutoCloseable {
 
         int code() {
             return code;
+        }
+
+        /// gRPC has one text for its limit of 2 GiB, and another from 4 GiB on.
+        boolean isTooLargeToSend() {
+            return says("send message larger than max") || says("message too large");
         }
 
         boolean says(String text) {
@@ -116,6 +123,8 @@ final class SourceChannel implements AutoCloseable {
         private final Parser<T> parser;
         private final Runnable onClose;
         private @Nullable Response response;
+        /// The rest of the message that [#requirePiece] has begun.
+        private long unreadBytes;
 
         private Responses(Call call, Parser<T> parser, Runnable onClose) {
             this.onClose = onClose;
@@ -126,23 +135,63 @@ final class SourceChannel implements AutoCloseable {
         /// Null after the last one.
         @Nullable
         T next() throws IOException {
+            long size = nextSize();
+            if (size > MESSAGE_BYTES_MAX) {
+                throw new ProtocolException("it sends a message of " + size + " bytes");
+            }
+            return size < 0 ? null : parser.parseFrom(body().readByteArray(size));
+        }
+
+        private BufferedSource body() throws IOException {
             if (response == null) {
                 response = call.execute();
                 if (!String.valueOf(response.header("content-type")).startsWith(GRPC.toString())) {
                     throw new ProtocolException("it answers with the HTTP status " + response.code());
                 }
             }
-            BufferedSource body = response.body().source();
+            return response.body().source();
+        }
+
+        /// Reads the prefix of the next message; -1 after the last one.
+        private long nextSize() throws IOException {
+            BufferedSource body = body();
             if (body.exhausted()) {
-                requireSuccess(response.header("grpc-status") != null ? response.headers() : response.trailers());
-                return null;
+                Response ended = Objects.requireNonNull(response);
+                requireSuccess(ended.header("grpc-status") != null ? ended.headers() : ended.trailers());
+                return -1;
             }
-            boolean isCompressed = body.readByte() != 0;
-            int size = body.readInt();
-            if (isCompressed || size < 0 || size > MESSAGE_BYTES_MAX) {
-                throw new ProtocolException("it sends a message that is compressed, or has " + Integer.toUnsignedString(size) + " bytes");
+            if (body.readByte() != 0) {
+                throw new ProtocolException("it sends a compressed message");
             }
-            return parser.parseFrom(body.readByteArray(size));
+            return Integer.toUnsignedLong(body.readInt());
+        }
+
+        /// Like [#require], but returns a large message in several pieces, each with some of its fields.
+        T requirePiece() throws IOException {
+            unreadBytes = isInMessage() ? unreadBytes : nextSize();
+            if (unreadBytes < 0) {
+                throw new IOException("the call has ended early");
+            }
+            long size = unreadBytes <= PIECE_BYTES ? unreadBytes : sizeOfPiece();
+            unreadBytes -= size;
+            return parser.parseFrom(body().readByteArray(size));
+        }
+
+        private int sizeOfPiece() throws IOException {
+            CodedInputStream ahead = CodedInputStream.newInstance(body().peek().inputStream());
+            ahead.pushLimit((int) Math.min(unreadBytes, MESSAGE_BYTES_MAX));
+            while (ahead.getTotalBytesRead() < PIECE_BYTES) {
+                int tag = ahead.readTag();
+                if (tag == 0 || !ahead.skipField(tag)) {
+                    throw new ProtocolException("it sends an incomplete message");
+                }
+            }
+            return ahead.getTotalBytesRead();
+        }
+
+        /// Whether the next piece belongs to the same message as the last one.
+        boolean isInMessage() {
+            return unreadBytes > 0;
         }
 
         /// The next response of a call that must not end here.

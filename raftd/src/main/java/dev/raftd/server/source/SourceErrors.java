@@ -21,7 +21,8 @@ record SourceErrors(String url, boolean hasCertificate, boolean hasLogin) {
     private static final int TEXT_CHARS_MAX = 200;
     private static final String CLIENT_URLS = "check that --follow lists the client URLs of the source";
 
-    /// Older releases drop a deletion at the compacted revision, which a resumed watch and the hash need.
+    /// Older releases drop a deletion at the compacted revision, which a resumed watch and the hash need. The next two do so only
+    /// after a restart, and get a warning.
     void requireSupported(String version) throws SourceException {
         Matcher parts = VERSION.matcher(version);
         boolean isSupported = parts.matches() && Integer.parseInt(parts.group(2)) >= switch (parts.group(1)) {
@@ -31,7 +32,7 @@ record SourceErrors(String url, boolean hasCertificate, boolean hasLogin) {
         };
         if (!isSupported) {
             throw refused("runs etcd " + printable(version),
-                    "a copy needs 3.4.34, 3.5.16 or a later release, up to 3.7; upgrade the source, "
+                    "a copy needs 3.4.36, 3.5.18 or a later release, up to 3.7; upgrade the source, "
                             + "or move a snapshot with 'raftd restore'");
         }
     }

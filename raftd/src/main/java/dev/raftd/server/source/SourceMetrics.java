@@ -9,6 +9,9 @@ import java.util.regex.Pattern;
 /// Reads from etcd's metrics who uses a member. Confined to one thread.
 final class SourceMetrics {
     private static final Pattern SAMPLE = Pattern.compile("(\\w+)(?:\\{(.*)})? (\\d+(?:\\.\\d+)?(?:[eE][+-]?\\d+)?)");
+    /// Their gRPC metrics cover only one listen URL, but etcd's own counter covers all. In other versions, the two differ only by the
+    /// streams that a member without a leader has refused.
+    private static final Pattern COUNTS_ONE_URL = Pattern.compile("3\\.6\\.[0-5](\\D.*)?");
 
     private boolean countsCopy;
     private boolean countsStreams;
@@ -16,8 +19,9 @@ final class SourceMetrics {
     private long watches;
     private long keepAlives;
     private long quotaBytes;
+    private long uncountedStreams;
 
-    static SourceUse read(SourceChannel channel) throws SourceException {
+    static SourceUse read(SourceChannel channel, String version) throws SourceException {
         SourceMetrics metrics = new SourceMetrics();
         try {
             channel.readMetrics(metrics::add, SourceSession.CALL_TIMEOUT);
@@ -30,7 +34,8 @@ final class SourceMetrics {
             throw channel.errors().refused("does not count its clients in /metrics as etcd does",
                     "look for them yourself, on a raftd with 'raftctl clients'");
         }
-        return new SourceUse(metrics.otherCalls, metrics.watches, metrics.keepAlives, metrics.quotaBytes);
+        return new SourceUse(metrics.otherCalls, metrics.watches, metrics.keepAlives, metrics.quotaBytes,
+ COUNTS_ONE_URL.matcher(version).matches() ? metrics.uncountedStreams : 0);
     }
 
     private void add(String line) {
@@ -45,8 +50,12 @@ final class SourceMetrics {
                 boolean isCopy = labels.contains("client_api_version=\"" + SourceChannel.CLIENT_NAME + "\"");
                 countsCopy |= isCopy;
                 otherCalls += isCopy ? 0 : value;
+                uncountedStreams += labels.contains("type=\"stream\"") ? value : 0;
             }
-            case "grpc_server_started_total" -> addStreams(labels, value);
+            case "grpc_server_started_total" -> {
+                addStreams(labels, value);
+                uncountedStreams -= labels.contains("_stream\"") ? value : 0;
+            }
             case "grpc_server_handled_total" -> addStreams(labels, -value);
             case "etcd_server_quota_backend_bytes" -> quotaBytes = value;
             default -> {}

@@ -1,5 +1,6 @@
 package dev.raftd.server.startup;
 
+import java.util.Optional;
 import dev.raftd.api.ArchiveProgress;
 import dev.raftd.server.follow.SourceException;
 import dev.raftd.server.kv.FollowState;
@@ -49,6 +50,7 @@ final class SourceImport {
         EtcdSource chosen = null;
         for (String url : config.follow().urls()) {
             EtcdSource member = dialer.connect(url, chosen == null ? 0 : chosen.facts().clusterId());
+            Optional.ofNullable(member.facts().versionWarning()).ifPresent(warning -> LOG.warn("--follow: {}: {}", url, warning));
             EtcdSource unused = chosen != null && chosen.facts().isLeader() ? chosen : member;
             chosen = chosen == null || chosen.facts().isLeader() ? member : chosen;
             if (!unused.equals(chosen)) {
