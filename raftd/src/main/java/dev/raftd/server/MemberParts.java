@@ -175,7 +175,8 @@ final class MemberParts {
         List<Route> routes = new ArrayList<>(etcd.routes());
         routes.addAll(ArchiveEndpoint.routes(gate, archive, times));
         routes.add(
-                RecoveryEndpoint.route(() -> advisor.advice(peerView(replica), archiver == null ? List.of() : archiver.status().lost())));
+                RecoveryEndpoint.route(() -> advisor.advice(peerView(replica), archiver == null ? List.of() : archiver.status().lost(),
+                        replica.view().store())));
         ClientServer clients = ClientPort.create(http, gate, etcd.methods(), etcd.jsonPaths(), routes, registry);
         transport().serve(clients);
 

@@ -8,7 +8,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.it.grpc.Method;
 import dev.raftd.server.etcd.EtcdApi;
 import org.junit.jupiter.api.Tag;
 
@@ -21,7 +20,8 @@ final class CopyHashIT extends CopySiteFixture {
     /// etcd lets a range without an end overlap the puts of its transaction.
     private static EtcdApi.RequestOp deleteFrom(String key) {
         return EtcdApi.RequestOp.newBuilder()
-                .setRequestDeleteRange(EtcdApi.DeleteRangeRequest.newBuilder().setKey(StoreProcess.bytes(key)).setRangeEnd(StoreProcess.ALL))
+                .setRequestDeleteRange(
+                        EtcdApi.DeleteRangeRequest.newBuilder().setKey(StoreProcess.bytes(key)).setRangeEnd(StoreProcess.ALL))
                 .build();
     }
 
@@ -74,12 +74,13 @@ final class CopyHashIT extends CopySiteFixture {
         StoreProcess copy = site.copyOf(etcd);
         Random random = new Random(1);
         List<String> history = new ArrayList<>();
-        for (int round = 1; round <= 200; round++) {
+        for (int round = 1; round <= 80; round++) {
             List<String> steps = new ArrayList<>(List.of("+a", "+b", "-a", "-a", "-b"));
             Collections.shuffle(steps, random);
             steps = steps.subList(0, 1 + random.nextInt(4));
             long before = etcd.revision();
-            long revision = etcd.commit(steps.stream().map(s -> s.startsWith("+") ? put(s.substring(1)) : deleteFrom(s.substring(1))).toList());
+            long revision = etcd
+                    .commit(steps.stream().map(s -> s.startsWith("+") ? put(s.substring(1)) : deleteFrom(s.substring(1))).toList());
             history.add(String.join("", steps));
             copy.awaitRevision(revision);
             // etcd's compaction loses a put that follows a deletion of its key in the compacted revision

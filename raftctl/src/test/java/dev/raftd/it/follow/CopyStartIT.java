@@ -34,8 +34,8 @@ final class CopyStartIT {
     private static final String CLIENT_URLS = "check that --follow lists the client URLs of the source";
     private static final String GRANT_ROOT = "; a copy reads everything, so grant that user the role root: "
             + "etcdctl user grant-role USER root";
-    private static final String NOT_A_COPY = " holds the data of a cluster that is not a copy; remove --follow to run that cluster, or use "
-            + "an empty --data-dir for the copy";
+    private static final String NOT_A_COPY = " holds the data of a cluster that is not a copy; use an empty --data-dir for a new copy; "
+            + "without --follow, this data accepts writes, so run it only if it is unrelated to the source, or the source is stopped for good";
 
     @TempDir
     private static Path dir;

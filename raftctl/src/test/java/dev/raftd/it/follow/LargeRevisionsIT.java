@@ -1,5 +1,20 @@
 package dev.raftd.it.follow;
 
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.ServerServiceDefinition;
+import dev.raftd.server.storage.RealDisk;
+import dev.raftd.server.source.SourceAccess;
+import dev.raftd.server.source.SourceDialer;
+import java.util.List;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CopyOnWriteArrayList;
+import dev.raftd.server.tls.PortTls;
+import dev.raftd.server.follow.SourceMember;
+import java.nio.file.Path;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ServerCalls;
+import java.net.InetAddress;
+import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import org.junit.jupiter.params.provider.CsvSource;
 import java.util.stream.IntStream;
@@ -10,6 +25,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.it.grpc.Method;
 import dev.raftd.server.etcd.EtcdApi;
+import io.grpc.Server;
+import io.grpc.Status;
 import org.junit.jupiter.api.Tag;
 
 /// Revisions and batches that exceed a fragment, a log entry, a message or the copy's heap.
@@ -22,7 +39,8 @@ final class LargeRevisionsIT extends CopySiteFixture {
         int step = Math.min(5_000, 1_000_000 / keyBytes);
         for (int first = 0; first < keys; first += step) {
             source.putAll(IntStream.range(first, first + step)
-                    .mapToObj(i -> StoreProcess.putOf("k".repeat(keyBytes - 8) + (10_000_000 + i), "").toBuilder().setLease(lease).build()));
+                    .mapToObj(
+                            i -> StoreProcess.putOf("k".repeat(keyBytes - 8) + (10_000_000 + i), "").toBuilder().setLease(lease).build()));
         }
     }
 
@@ -41,20 +59,21 @@ final class LargeRevisionsIT extends CopySiteFixture {
     @Tag("gate")
     void aForwardingCopyServesAfterOneDeletionOfManyKeys() throws Exception {
         StoreProcess etcd = site.etcd(MANY_OPERATIONS);
-        fill(etcd, 100_000, 10, 0);
+        fill(etcd, 100_000, 20, 0);
         StoreProcess copy = site.copyOf(etcd).forward();
-        copy.awaitRevision(etcd.delete("k", "l"));
+        etcd.delete("k", "l");
+        copy.awaitRevision(etcd.revision());
         copy.put("forwarded", "1");
         assertThat(copy.get("forwarded")).isEqualTo("1");
         assertCatchesUp(copy, etcd);
     }
 
     @ParameterizedTest
-    @CsvSource({"1000000, 10, 400", "10000, 10000, 400"})
-    void aDeletionOfAlmostAFullIndexIsCopiedAndResumed(int keys, int keyBytes, int heapMib) throws Exception {
-        StoreProcess etcd = site.etcd(MANY_OPERATIONS, "--election-timeout=20000");
+    @CsvSource({"1000000, 10", "10000, 10000"})
+    void aDeletionOfAlmostAFullIndexIsCopiedAndResumed(int keys, int keyBytes) throws Exception {
+        StoreProcess etcd = site.etcd(MANY_OPERATIONS);
         fill(etcd, keys, keyBytes, 0);
-        StoreProcess copy = copyOf(etcd, heapMib);
+        StoreProcess copy = copyOf(etcd, 600);
         long revision = etcd.delete("k", "l");
         copy.awaitRevision(revision);
         copy.restart();
@@ -71,6 +90,47 @@ final class LargeRevisionsIT extends CopySiteFixture {
         StoreProcess copy = site.copyOf(source);
         source.revoke(lease);
         assertCatchesUp(copy, source);
+    }
+
+    /// A real etcd needs about 10 GB of memory to reach this limit.
+    @Test
+    @Tag("gate")
+    void onlyABatchAboveGrpcsLimitIsRequestedInFragments() throws Exception {
+        List<String> requests = new CopyOnWriteArrayList<>();
+        ServerServiceDefinition status = ServerServiceDefinition.builder("etcdserverpb.Maintenance")
+                .addMethod(Method.STATUS.descriptor, ServerCalls.asyncUnaryCall((_, responses) -> {
+                    responses.onNext(EtcdApi.StatusResponse.newBuilder().setVersion("3.5.30").build());
+                    responses.onCompleted();
+                })).build();
+        ServerServiceDefinition watches = ServerServiceDefinition.builder("etcdserverpb.Watch")
+                .addMethod(
+                        MethodDescriptor
+                                .newBuilder(ProtoUtils.marshaller(EtcdApi.WatchRequest.getDefaultInstance()),
+                                        ProtoUtils.marshaller(EtcdApi.WatchResponse.getDefaultInstance()))
+                                .setFullMethodName("etcdserverpb.Watch/Watch").setType(MethodDescriptor.MethodType.SERVER_STREAMING)
+                                .build(),
+                        ServerCalls.asyncServerStreamingCall((message, responses) -> {
+                            EtcdApi.WatchCreateRequest request = message.getCreateRequest();
+                            requests.add(request.getStartRevision() + " " + request.getFragment());
+                            responses.onNext(EtcdApi.WatchResponse.newBuilder().addEvents(EtcdApi.Event.newBuilder()
+                                    .setKv(EtcdApi.KeyValue.newBuilder().setModRevision(request.getStartRevision()))).build());
+                            responses.onError(
+                                    Status.RESOURCE_EXHAUSTED.withDescription("trying to send message larger than max").asException());
+                        }))
+                .build();
+        Server fake = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)).addService(status)
+                .addService(watches).build().start();
+        PortTls tls = PortTls.withoutOptions();
+        Path scratch = site.newPath("scratch");
+        try (SourceMember member = new SourceDialer(new SourceAccess(List.of(), tls.settings(), null), tls, () -> RealDisk.open(scratch))
+                .connect("http://127.0.0.1:" + fake.getPort(), 0); SourceMember.EventStream watch = member.watch(2)) {
+            for (long revision = 2; revision <= 4; revision++) {
+                assertThat(watch.next().events().getFirst().modRevision()).isEqualTo(revision);
+            }
+            assertThat(requests).containsExactly("2 false", "3 true", "4 false");
+        } finally {
+            fake.shutdownNow();
+        }
     }
 
     @Test

@@ -30,7 +30,8 @@ record CopyContext(CopySettings settings, CopyHost host, SourceMember.Dialer dia
 
         private NotApplied(Failure failure, @Nullable StoreRefusal refusal) {
             super("the copy cannot store a change: " + failure.detail() + "; " + (failure.code() == ErrorCode.BODY_TOO_LARGE
-                    ? "delete that value on the source, compact it, and start a new copy" : next(refusal)));
+                    ? "delete that value on the source, compact it, and start a new copy"
+                    : next(refusal)));
             this.refusal = refusal;
         }
 

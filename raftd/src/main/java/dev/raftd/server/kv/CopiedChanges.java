@@ -45,7 +45,8 @@ final class CopiedChanges {
             }
         }
         if (!part.isLast()) {
-            part.events().forEach(event -> puts.computeIfPresent(event.key(), (key, put) -> KeyVersion.put(key, Bytes.EMPTY, put.metadata())));
+            part.events()
+                    .forEach(event -> puts.computeIfPresent(event.key(), (key, put) -> KeyVersion.put(key, Bytes.EMPTY, put.metadata())));
         }
         return changes;
     }

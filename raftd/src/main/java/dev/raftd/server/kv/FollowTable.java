@@ -8,16 +8,12 @@ import dev.raftd.server.kv.Evaluation.StoreChange;
 import dev.raftd.server.kv.FollowState.Peaks;
 import dev.raftd.server.kv.FollowState.Phase;
 import dev.raftd.server.kv.SwitchAttempt.SwitchStep;
-import dev.raftd.server.mvcc.KeyVersion;
 import dev.raftd.server.mvcc.SystemTable;
-import dev.raftd.server.mvcc.VersionMetadata;
 import dev.raftd.server.mvcc.Versions;
 import dev.raftd.server.mvcc.View;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Applies [FollowCommand]s to a store, and keeps the rows that [FollowCodec] describes. Confined to the raft loop.

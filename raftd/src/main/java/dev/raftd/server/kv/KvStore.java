@@ -533,7 +533,9 @@ public final class KvStore {
     private void commit(List<StoreChange> changes) {
         if (!changes.isEmpty()) {
             revision++;
-            changes.forEach(this::add);
+            for (StoreChange change : changes) {
+                add(change);
+            }
         }
     }
 

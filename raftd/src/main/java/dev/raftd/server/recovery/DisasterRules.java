@@ -32,11 +32,15 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
         if (running.stream().map(seat -> log(seat).clusterId()).distinct().count() > 1) {
             return undecided("the running members belong to different clusters; stop those of the wrong one, " + AGAIN, List.of());
         }
-        if (running.size() >= MajorityConfig.quorum(seats(seat -> !seat.isLearner()).size())) {
+        if (hasQuorum()) {
             return withQuorum(lost);
         }
         Seat survivor = survivor();
         return survivor == null ? withoutSurvivor() : withSurvivor(survivor);
+    }
+
+    boolean hasQuorum() {
+        return seats(seat -> seat.site().log() != null).size() >= MajorityConfig.quorum(seats(seat -> !seat.isLearner()).size());
     }
 
     private RecoveryAdvice withQuorum(List<LostRevisions> lost) {
@@ -136,13 +140,16 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
     }
 
     /// Turns commands into comments, so that pasting the whole script does not run them.
-    private static List<String> notAdvised(String heading, List<String> lines) {
+    static List<String> notAdvised(String heading, List<String> lines) {
         return Stream.concat(Stream.of(heading), lines.stream().map(line -> "  " + line)).map(RestoreScript::comment).toList();
     }
 
     private RecoveryAdvice decided(String source, String sentence, List<String> lines) {
-        String condition = seats(Seat::isAssumed).isEmpty() ? "" : "only if the data of " + silent() + " is permanently lost: ";
-        return new RecoveryAdvice(source, condition + sentence, evidence(), lines);
+        return new RecoveryAdvice(source, condition() + sentence, evidence(), lines);
+    }
+
+    String condition() {
+        return seats(Seat::isAssumed).isEmpty() ? "" : "only if the data of " + silent() + " is permanently lost: ";
     }
 
     private RecoveryAdvice undecided(String sentence, List<String> lines) {

@@ -58,6 +58,29 @@ public record RestoreScript(MemberLaunch launch, List<Seat> seats) {
         return List.of(heading(seat), command(List.of(List.of("raftd", "recover", "inspect", seat.site().dataDir()), archive, s3(seat))));
     }
 
+    /// Replaces a copy with a new one of the same source.
+    List<String> newCopy(boolean hasSelfRepair, boolean hasArchive) {
+        List<String> lines = new ArrayList<>(List.of("# Point the clients at the source.", STOP));
+        seats.stream().filter(Seat::hasData).forEach(seat -> lines.addAll(prepare(seat)));
+        if (hasArchive) {
+            lines.add("# Keep the archive, and give all members a new --backup-to.");
+        }
+        if (hasSelfRepair) {
+            lines.add("# Start all members with --follow, as before. Once they wait:");
+            lines.addAll(startEmpty());
+        } else {
+            lines.add("# Start one member with --follow and without --join, and add the others with 'raftctl members add'.");
+        }
+        lines.add("# If the copy has forwarded writes, run 'raftctl follow forward' before its clients return.");
+        return lines;
+    }
+
+    /// Adapts a script to a former copy, whose restored data does not start with its usual options.
+    static List<String> withoutFollow(List<String> lines) {
+        return lines.stream().map(line -> line.replace(START, "# Stop the source for good. Then start all members without --follow."))
+                .toList();
+    }
+
     /// Lets waiting members found an empty cluster.
     List<String> startEmpty() {
         return seats.stream()

@@ -52,8 +52,9 @@ public record TargetDirectory(String path, DirectoryOpener opener, Founders foun
                     + auth.roles().size() + ", auth revision " + auth.revision());
         }
         if (seed.wasCopy()) {
-            lines.add("the old cluster was a read-only copy, but the new one accepts writes; start it without --follow, and keep the "
-                    + "source's clients away from it while the source runs");
+            lines.add("the old cluster was a read-only copy, but the new one accepts writes; if the source still runs, do not start it, "
+                    + "and start a new copy in empty data directories instead; start it without --follow only when the source is stopped "
+                    + "for good, or to read old data at other URLs");
         }
         lines.addAll(details);
         if (!state.membership().removed().keySet().isEmpty()) {

@@ -35,7 +35,7 @@ final class SourceMetrics {
                     "look for them yourself, on a raftd with 'raftctl clients'");
         }
         return new SourceUse(metrics.otherCalls, metrics.watches, metrics.keepAlives, metrics.quotaBytes,
- COUNTS_ONE_URL.matcher(version).matches() ? metrics.uncountedStreams : 0);
+                COUNTS_ONE_URL.matcher(version).matches() ? metrics.uncountedStreams : 0);
     }
 
     private void add(String line) {

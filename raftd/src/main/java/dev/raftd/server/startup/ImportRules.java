@@ -10,10 +10,14 @@ public final class ImportRules {
 
     /// A CORRUPT alarm for an id that is no member's is the fence of a switch. A second copy would serve the outdated keys as current ones.
     public static void requireUnfenced(List<Long> corruptIds, List<SourceMember.SourceVoter> voters) throws UnavailableException {
-        if (corruptIds.stream().anyMatch(id -> id != 0 && voters.stream().noneMatch(voter -> voter.id() == id))) {
+        if (isFenced(corruptIds, voters)) {
             throw new UnavailableException("source_fenced", "--follow: the source is fenced, so a copy has replaced it, or is doing so; "
                     + "if this member has lost its data, run 'raftctl members replace' against that copy, and start it with --join; if all "
                     + "have, restore the copy's backup; only to give up that copy and its writes, run 'etcdctl alarm disarm' on the source");
         }
+    }
+
+    static boolean isFenced(List<Long> corruptIds, List<SourceMember.SourceVoter> voters) {
+        return corruptIds.stream().anyMatch(id -> id != 0 && voters.stream().noneMatch(voter -> voter.id() == id));
     }
 }

@@ -102,7 +102,8 @@ record OpenDataRules(StartSettings settings, @Nullable MemberAnswers answers) {
 
     static RecoveryException notACopy(StartSettings settings) {
         return RecoveryException.otherMembers("--follow: " + settings.dir() + " holds the data of a cluster that is not "
-                + "a copy; remove --follow to run that cluster, or use an empty --data-dir for the copy");
+                + "a copy; use an empty --data-dir for a new copy; without --follow, this data accepts writes, so run it "
+                + "only if it is unrelated to the source, or the source is stopped for good");
     }
 
     /// A promoted member must be able to restart with its old settings, but must not pass for a copy of another source.

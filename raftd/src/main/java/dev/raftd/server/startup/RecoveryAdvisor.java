@@ -1,5 +1,18 @@
 package dev.raftd.server.startup;
 
+import dev.raftd.server.recovery.CopyLossRules;
+import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.kv.FollowState;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import dev.raftd.server.process.UsageException;
+import dev.raftd.server.follow.SourceMember;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutorService;
+import dev.raftd.server.follow.SourceException;
+import dev.raftd.server.source.SourceDialer;
+import java.util.concurrent.Executors;
 import dev.raftd.api.BackupStatus.LostRevisions;
 import dev.raftd.api.Member;
 import dev.raftd.api.RecoveryAdvice;
@@ -25,14 +38,17 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Collects what [DisasterRules] needs from the configuration, the other members and the archive. Thread-safe.
+/// Collects what [DisasterRules] needs from the configuration, the other members, the archive and the source. Thread-safe.
 public final class RecoveryAdvisor {
     private static final Duration ARCHIVE_TIMEOUT = Duration.ofSeconds(3);
+    private static final long SOURCE_TIMEOUT_SECONDS = 3;
 
     private final MemberConfig config;
     private final RepairSurvey survey;
     private final @Nullable BackgroundProbe probe;
     private final MemberSite site;
+    private CopyLossRules.@Nullable SourceState source;
+    private long sourceDueNanos = System.nanoTime();
 
     public RecoveryAdvisor(MemberConfig config, PeerDialer dialer) {
         this.config = config;
@@ -73,11 +89,62 @@ public final class RecoveryAdvisor {
 
     /// The advice of a running member.
     public RecoveryAdvice advice(ClusterView running, List<LostRevisions> lost) throws InterruptedException {
-        return rules(script(running), archive(ARCHIVE_TIMEOUT)).advice(lost);
+        return advice(running, lost, null);
+    }
+
+    /// @param store null if it is unknown
+    public RecoveryAdvice advice(ClusterView running, List<LostRevisions> lost, @Nullable StoreState store) throws InterruptedException {
+        return advice(rules(script(running), archive(ARCHIVE_TIMEOUT)), lost, store);
     }
 
     RecoveryAdvice advice(RestoreScript script, ArchiveFinding finding) {
-        return rules(script, finding).advice();
+        return advice(rules(script, finding), List.of(), null);
+    }
+
+    private RecoveryAdvice advice(DisasterRules rules, List<LostRevisions> lost, @Nullable StoreState store) {
+        FollowState follow = store == null ? null : store.follow();
+        List<String> urls = config.follow().urls().isEmpty() && follow != null && follow.isReadOnly()
+                ? follow.contact().urls()
+                : config.follow().urls();
+        RecoveryAdvice ordinary = rules.advice(lost);
+        if (urls.isEmpty()) {
+            return ordinary;
+        }
+        CopyLossRules.OwnStore own = store == null || follow == null ? null : new CopyLossRules.OwnStore(store.isCopy(), store.revision());
+        return new CopyLossRules(rules, own).advice(ordinary, sourceState(urls));
+    }
+
+    /// A waiting member renews its advice several times a second, and each connection may cost the source a login.
+    private synchronized CopyLossRules.@Nullable SourceState sourceState(List<String> urls) {
+        if (System.nanoTime() - sourceDueNanos >= 0) {
+            source = askAny(urls);
+            sourceDueNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(SOURCE_TIMEOUT_SECONDS);
+        }
+        return source;
+    }
+
+    /// The first answer of a member of the source; null for none.
+    private CopyLossRules.@Nullable SourceState askAny(List<String> urls) {
+        ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
+        try {
+            return calls.invokeAny(urls.stream().<Callable<CopyLossRules.SourceState>>map(url -> () -> ask(url)).toList(),
+                    SOURCE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            return null;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return null;
+        } finally {
+            calls.shutdown();
+        }
+    }
+
+    private CopyLossRules.SourceState ask(String url) throws SourceException, UsageException {
+        SourceDialer dialer = new SourceDialer(config.follow(), config.openSourceTls(),
+                () -> RealDisk.openReadOnly(config.storage().dataDir()));
+        try (SourceMember member = dialer.connect(url, 0)) {
+            return new CopyLossRules.SourceState(member.revision(), ImportRules.isFenced(member.refresh().corruptIds(), member.voters()));
+        }
     }
 
     private DisasterRules rules(RestoreScript script, ArchiveFinding finding) {

@@ -61,7 +61,9 @@ final class WaitingMember {
         boolean areAllWaiting = round.peers().size() == round.plan().others().size()
                 && round.peers().values().stream().noneMatch(peer -> peer.phase() == PeerState.Phase.RUNNING);
         boolean waitsForArchive = repair.condition().equals(MemberSite.EMPTY) && areAllWaiting && !round.mayFound();
-        if (waitsForArchive) {
+        if (waitsForArchive && !addresses.config().follow().urls().isEmpty()) {
+            detail += "; 'raftctl why' asks the source, and prints the commands for a new copy or, after a switch, for a restore";
+        } else if (waitsForArchive) {
             detail += "; once an archive can be read, 'raftctl why' prints the commands that restore it; only "
                     + "to give up any earlier data and start an empty cluster, run this on each waiting member, with its directory: "
                     + PrintedCommand.join("raftd", "recover", "start-empty", dir.toString());

@@ -62,6 +62,8 @@ abstract class ScriptedCopy {
     int writesAfterHash;
     /// What each member's metrics report, call by call; the last one stays.
     final ArrayDeque<SourceMember.SourceUse> uses = new ArrayDeque<>(List.of(new SourceMember.SourceUse(5, 0, 0, 0)));
+    /// The URL whose metrics also count the copy's watch.
+    String countedWatch = "";
     CopyDriver driver;
     final LeaseClock leases = new LeaseClock(new LeaseClock.Timing(100, 10, 0));
     final List<Long> alarms = new ArrayList<>();
@@ -245,7 +247,9 @@ abstract class ScriptedCopy {
 
         @Override
         public SourceUse use() {
-            return uses.size() > 1 ? uses.remove() : uses.element();
+            SourceUse use = uses.size() > 1 ? uses.remove() : uses.element();
+            return new SourceUse(use.otherCalls(), use.watches() + (url.equals(countedWatch) ? 1 : 0), use.keepAlives(), use.quotaBytes(),
+                    use.uncountedStreams());
         }
 
         @Override
@@ -296,6 +300,7 @@ abstract class ScriptedCopy {
 
         @Override
         public EventStream watch(long firstRevision) {
+            countedWatch = url;
             ArrayDeque<Response> left = new ArrayDeque<>(
                     url.equals(damaged) ? List.of(new Response(List.of(created("x", 9, 1)), false, 0)) : watch);
             return new EventStream() {

@@ -1,5 +1,6 @@
 package dev.raftd.server.follow;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
@@ -36,6 +37,11 @@ final class SwitchStepsTest extends ScriptedCopy {
             uses.clear();
             uses.addAll(List.of(reported));
         }
+        run("events");
+        return check(skipsClients);
+    }
+
+    private String check(boolean skipsClients) {
         apply(new FollowCommand.RequestSwitch(1L << 40, true, skipsClients, 3_000));
         FollowStatus.SwitchStatus last = run("polls").lastSwitch();
         return last.step() + ": " + last.detail();
@@ -77,8 +83,27 @@ final class SwitchStepsTest extends ScriptedCopy {
         SourceMember.SourceUse idle = new SourceMember.SourceUse(5, 0, 0, 0);
         assertThat(dryRun(false, new SourceMember.SourceUse(5, 4, 2, 0), idle)).startsWith("ready: ");
         assertThat(dryRun(false, new SourceMember.SourceUse(5, 0, -1, 0), new SourceMember.SourceUse(5, 0, 1, 0))).startsWith("refused: ");
-        assertThat(dryRun(false, new SourceMember.SourceUse(5, 1, 0, 0))).contains("refused: ", "watches: 1, keep-alives: 0");
+        assertThat(dryRun(false, new SourceMember.SourceUse(5, 1, 0, 0))).contains("refused: ", "watches: 2, keep-alives: 0");
         assertThat(dryRun(false, new SourceMember.SourceUse(5, 0, 1, 0))).contains("refused: ", "watches: 0, keep-alives: 2");
+    }
+
+    @Test
+    void metricsThatLackStreamsProveNothing() {
+        hasSpaceAlarm = false;
+        voters = 2;
+        assertThat(dryRun(false)).startsWith("ready: ");
+        countedWatch = URLS.get(1 - URLS.indexOf(countedWatch));
+        assertThat(check(false)).as("one watch, but on another member").contains("cannot be checked", "own watch");
+        countedWatch = "";
+        assertThat(check(false)).contains("cannot be checked", "own watch", "--skip-client-check");
+        assertThat(dryRun(false, new SourceMember.SourceUse(5, 0, 0, 0, 1))).contains("cannot be checked", "lack some of its streams");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3.4.34, true", "3.4.35, true", "3.4.36, false", "3.5.16, true", "3.5.17-x, true", "3.5.18, false", "3.5.160, false"})
+    void anUnsafeVersionGetsAWarning(String reported, boolean isUnsafe) {
+        version = reported;
+        assertThat(run("polls").warnings().toString().contains("3.4.36, 3.5.18")).isEqualTo(isUnsafe);
     }
 
     @Test
