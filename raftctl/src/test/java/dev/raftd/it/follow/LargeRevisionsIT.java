@@ -71,13 +71,14 @@ final class LargeRevisionsIT extends CopySiteFixture {
     @ParameterizedTest
     @CsvSource({"1000000, 10", "10000, 10000"})
     void aDeletionOfAlmostAFullIndexIsCopiedAndResumed(int keys, int keyBytes) throws Exception {
-        StoreProcess etcd = site.etcd(MANY_OPERATIONS);
+        // etcd derives the timeout of a request from that of an election
+        StoreProcess etcd = site.etcd(MANY_OPERATIONS, "--election-timeout=20000");
         fill(etcd, keys, keyBytes, 0);
         StoreProcess copy = copyOf(etcd, 600);
         long revision = etcd.delete("k", "l");
         copy.awaitRevision(revision);
         copy.restart();
-        etcd.compact(revision);
+        etcd.etcdctl("compact", Long.toString(revision));
         assertCatchesUp(copy, etcd);
     }
 

@@ -21,6 +21,7 @@ final class ReadAheadWatchTest {
     private final List<ScannedWatch> opened = new ArrayList<>();
     private IntSupplier batchSize = () -> BATCH;
     private boolean sendsFragments;
+    private Bytes value = Bytes.EMPTY;
     private int scans;
 
     /// Gets one batch from each scan after its creation. Waiting for a batch takes the next scan.
@@ -52,7 +53,7 @@ final class ReadAheadWatchTest {
             }
             long last = sendsFragments ? Math.min(batchEnd, next + 299) : batchEnd;
             List<KeyValue> events = LongStream.rangeClosed(next, last)
-                    .mapToObj(revision -> new KeyValue(Bytes.utf8("k"), Bytes.EMPTY, 1, revision, revision, 0)).toList();
+                    .mapToObj(revision -> new KeyValue(Bytes.utf8("k"), value, 1, revision, revision, 0)).toList();
             next = last + 1;
             return new Response(events, last < batchEnd, 0);
         }
@@ -109,6 +110,13 @@ final class ReadAheadWatchTest {
     @Test
     void aWatchThatKeepsUpStaysAlone() throws SourceException {
         batchSize = () -> 7;
+        assertDeliversEachRevisionOnce();
+        assertThat(opened).hasSize(1);
+    }
+
+    @Test
+    void largeBatchesAreNotReadAhead() throws SourceException {
+        value = Bytes.of(new byte[20_000]);
         assertDeliversEachRevisionOnce();
         assertThat(opened).hasSize(1);
     }
