@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// @param timeline   the id of the timeline that the leader writes; null if there is none
 /// @param notice     a weakness of the target that does not stop the backup; null for none
 /// @param lost       what the cluster lost by rollbacks, until an operator clears the alarm
+/// @param gap        a part of the cluster's past that the archive lacks, until it expires or an operator accepts it; null for none
 public record BackupStatus(String location, boolean writing, long index, long revision, long lagEntries, long lagMillis,
         @Nullable String problem, boolean checking, boolean foreign, @Nullable String timeline, @Nullable String notice,
-        List<LostRevisions> lost) {
+        List<LostRevisions> lost, @Nullable String gap) {
     /// A healthy backup lags by about a second.
     private static final long LAG_MILLIS_MAX = 10_000;
 
@@ -46,6 +47,12 @@ public record BackupStatus(String location, boolean writing, long index, long re
     public BackupStatus(String location, boolean writing, long index, long revision, long lagEntries, long lagMillis,
             @Nullable String problem) {
         this(location, writing, index, revision, lagEntries, lagMillis, problem, false, false, null, null, List.of());
+    }
+
+    public BackupStatus(String location, boolean writing, long index, long revision, long lagEntries, long lagMillis,
+            @Nullable String problem, boolean checking, boolean foreign, @Nullable String timeline, @Nullable String notice,
+            List<LostRevisions> lost) {
+        this(location, writing, index, revision, lagEntries, lagMillis, problem, checking, foreign, timeline, notice, lost, null);
     }
 
     /// The status of a member that does not lead.

@@ -46,6 +46,7 @@ package dev.raftd.api;
 ///     GET    /                          text/html: the live page, with its assets under /ui/
 ///     GET    /v1/snapshot               application/octet-stream: a snapshot file, which contains its own checksums
 ///     GET    /v1/backup                 application/x-ndjson: ArchiveFrames that end with an ArchiveReport; likewise /v1/backup/verify
+///     POST   /v1/backup/accept          AcceptedArchive
 ///     GET    /v1/backup/revision        ArchiveFrames that end with a revision     ?time=MILLIS, since 1970
 ///     GET    /v1/backup/keys            ArchiveFrames with keys                    ?prefix=P&revision=R
 ///     POST   /v1/follow/verify                                -> FollowStatus.VerifyRequested
@@ -113,6 +114,7 @@ public final class Paths {
     public static final String BACKUP_VERIFY = "/v1/backup/verify";
     public static final String BACKUP_REVISION = "/v1/backup/revision";
     public static final String BACKUP_KEYS = "/v1/backup/keys";
+    public static final String BACKUP_ACCEPT = "/v1/backup/accept";
     public static final String BACKUP_ALARM = "/v1/backup/alarm";
     public static final String FOLLOW_VERIFY = "/v1/follow/verify";
     public static final String FOLLOW_PROMOTE = "/v1/follow/promote";

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reports a continuous backup that lags or fails, and a rollback that the archive has revealed.
+/// Reports a continuous backup that lags, fails or has a gap, and a rollback that the archive has revealed.
 record BackupTrouble(ClusterState state) {
     /// The backup delays no entry, so its causes follow those of a cluster that has other trouble.
     Diagnosis addTo(Diagnosis diagnosis) {
@@ -29,6 +29,11 @@ record BackupTrouble(ClusterState state) {
                     .ifPresent(member -> causes.add(notConfigured(leader, member)));
         } else if (backup.needsAttention()) {
             causes.add(behind(leader, backup));
+        }
+        if (backup != null && backup.gap() != null) {
+            causes.add(new Cause(CauseCode.BACKUP_BEHIND, leader.id(), backup.gap() + ", so those moments cannot be restored",
+                    "if a copy of the archive has the missing files, put them back; to do without them, run 'raftctl backup accept'",
+                    List.of(), 0));
         }
         return diagnosis.withProblems(causes, code -> !diagnosis.healthy() && code != CauseCode.IN_FLIGHT);
     }
@@ -55,7 +60,8 @@ record BackupTrouble(ClusterState state) {
                 ? " has no revision of this cluster that is known to be restorable"
                 : " is " + Phrases.time(backup.lagMillis()) + " behind, at revision " + backup.revision();
         String next = backup.foreign()
-                ? "restore the archive if it has the data that you want, and otherwise give this cluster another --backup-to"
+                ? "check that the right volume is mounted; restore the archive if it has the data that you want, "
+ + "and otherwise give this cluster another --backup-to"
                 : CauseCode.BACKUP_BEHIND.next();
         return new Cause(CauseCode.BACKUP_BEHIND, leader.id(),
                 "the backup to " + backup.location() + extent + (backup.problem() == null ? "" : ": " + backup.problem()),

@@ -160,10 +160,6 @@ class DisasterIT {
         cluster.assertComplete();
         cluster.lose(2, 3);
         cluster.member(1).stop();
-        if (Files.exists(cluster.archive)) {
-            // a new leader has begun another archive
-            var _ = cluster.moveAway(cluster.archive);
-        }
         Files.move(unmounted, cluster.archive);
 
         if (hasSelfRepair) {
@@ -236,6 +232,66 @@ class DisasterIT {
         assertThat(DisasterCluster.script(why)).allMatch(line -> line.startsWith("#"));
         cluster.acknowledged.keySet().retainAll(archived.keySet());
         cluster.carryOut(why.substring(0, why.indexOf("# To continue with that log")).replace("    #   ", "    "));
+    }
+
+    @Test
+    void theVolumesOfASupersededSiblingRaiseTheAlarmAndTheAdviceKeepsBothHistories() throws Exception {
+        found(Launcher.START, true);
+        Map<String, String> earlier = Map.copyOf(cluster.acknowledged);
+        cluster.write(1, 5);
+        cluster.awaitArchived();
+        cluster.lose(ALL);
+        cluster.start(ALL);
+        String restore = cluster.awaitWhy(1, ALL_LOST);
+        cluster.carryOut(restore);
+        Path sibling = cluster.copyVolumes();
+        cluster.lose(ALL);
+        cluster.acknowledged.keySet().retainAll(earlier.keySet());
+        cluster.carryOut(restore.replace("--timeline", "--to-revision 11 --timeline"));
+
+        cluster.rollBackTo(sibling);
+
+        String why = cluster.awaitWhy(1, "recovery  to get the lost writes back");
+        assertThat(cluster.ctl("why", "--check").status()).isPositive();
+        cluster.carryOut(why);
+        assertThat(cluster.member(1).status().backup().lost()).isEmpty();
+        assertThat(cluster.ctl("backup", "verify").out()).contains("revisions 1000016 to 1000017", "verified: all");
+    }
+
+    @Test
+    void anUnmountedArchiveIsReportedUntilItReturnsOrAnOperatorAcceptsANewOne() throws Exception {
+        found(Launcher.START, false);
+        Path unmounted = unmount();
+        cluster.write(1, 5);
+        cluster.close();
+        cluster.start(ALL);
+        assertArchiveIsMissed();
+
+        var _ = cluster.moveAway(cluster.archive);
+        Files.move(unmounted, cluster.archive);
+        assertThat(cluster.ctl("backup", "verify").out()).contains("restorable: revisions 1 to 16", "verified: all");
+        assertThat(cluster.ctl("backup", "accept").out()).contains("nothing to accept");
+
+        var _ = unmount();
+        assertThat(cluster.ctl("backup", "accept").out()).startsWith("accepted: ");
+        assertThat(cluster.ctl("backup", "verify").out()).contains("verified: all");
+        cluster.await("the end of the warning", () -> !cluster.ctl("why").out().contains("backup_behind"));
+    }
+
+    private Path unmount() throws Exception {
+        Path unmounted = cluster.moveAway(cluster.archive);
+        Files.createDirectory(cluster.archive);
+        assertArchiveIsMissed();
+        return unmounted;
+    }
+
+    private void assertArchiveIsMissed() throws Exception {
+        assertThat(cluster.awaitWhy(1, "lacks timeline")).contains("backup_behind", "'raftctl backup accept'");
+        assertThat(cluster.ctl("why", "--check").status()).isPositive();
+        Dist.Result verified = cluster.ctl("backup", "verify");
+        assertThat(verified.status()).isPositive();
+        assertThat(verified.err()).contains("lacks timeline");
+        assertThat(cluster.archive.resolve("owner")).doesNotExist();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.client;
 
+import dev.raftd.api.AcceptedArchive;
 import dev.raftd.api.ArchiveFrame;
 import dev.raftd.api.ArchiveProgress;
 import dev.raftd.api.ArchiveReport;
@@ -26,6 +27,10 @@ public final class ArchiveClient {
 
     public ClearedAlarm clearAlarm() throws RequestException {
         return cluster.send(cluster.unrepeatableWrite("DELETE", Paths.BACKUP_ALARM, null, ClearedAlarm.class));
+    }
+
+    public AcceptedArchive accept() throws RequestException {
+        return cluster.send(cluster.unrepeatableWrite("POST", Paths.BACKUP_ACCEPT, null, AcceptedArchive.class));
     }
 
     public ArchiveReport verify() throws RequestException {

@@ -23,6 +23,7 @@ final class BackupCommand implements Configured {
     public void configure(CommandLine self) {
         self.addSubcommand("list", new ListArchive(invocation));
         self.addSubcommand("verify", new VerifyArchive(invocation));
+        self.addSubcommand("accept", new AcceptArchive(invocation));
         self.addSubcommand("clear-alarm", new ClearAlarm(invocation));
     }
 
@@ -54,6 +55,20 @@ final class BackupCommand implements Configured {
             }
             invocation.show(report, BackupCommand::print);
             return report.faults().isEmpty() ? ExitCode.OK : ExitCode.DAMAGED;
+        }
+    }
+
+    @Command(name = "accept", description = {"Accepts a new or emptied --backup-to, or the gaps in the archive.",
+            "First check that the right volume is mounted. The backup then continues without the missing past. Deletes nothing."})
+    private record AcceptArchive(Invocation invocation) implements Callable<Integer> {
+        @Override
+        public Integer call() throws CommandException, RequestException {
+            return invocation.show(new ArchiveClient(invocation.cluster(), _ -> {}).accept(), (accepted, out) -> {
+                accepted.missing().forEach(sentence -> out.line(Printable.line("accepted: " + sentence)));
+                if (accepted.missing().isEmpty()) {
+                    out.line("this member finds nothing to accept; if 'raftctl why' disagrees, check the leader's volume and --backup-to");
+                }
+            });
         }
     }
 

@@ -25,6 +25,9 @@ final class BackupStatusView {
         }
         out.line(backup.needsAttention() ? Style.BAD : Style.PLAIN, Printable.line("backup: " + backup.location() + extent(backup)
                 + (backup.problem() == null ? "" : "; " + backup.problem())));
+        if (backup.gap() != null) {
+            out.line(Style.BAD, Printable.line("gap: " + backup.gap() + "; run 'raftctl why'"));
+        }
         if (backup.notice() != null) {
             out.line(Printable.line("note: " + backup.notice()));
         }

@@ -1,5 +1,9 @@
 package dev.raftd.server.admin;
 
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import dev.raftd.api.AcceptedArchive;
+import dev.raftd.server.reply.Failure;
 import dev.raftd.api.ApiJson;
 import dev.raftd.api.ArchiveFrame;
 import dev.raftd.api.Bytes;
@@ -65,6 +69,7 @@ public final class ArchiveEndpoint {
         return List.of(Route.get(Paths.BACKUP, "backup", Access.ROOT, endpoint::list),
                 Route.get(Paths.BACKUP_VERIFY, "backup_verify", Access.ROOT, endpoint::verify),
                 Route.delete(Paths.BACKUP_ALARM, "backup_clear_alarm", Access.ROOT, endpoint::clearAlarm),
+                Route.post(Paths.BACKUP_ACCEPT, "backup_accept", Access.ROOT, false, endpoint::accept),
                 Route.get(Paths.BACKUP_REVISION, "backup_revision", Access.ROOT, endpoint::revision),
                 Route.get(Paths.BACKUP_KEYS, "backup_keys", Access.ROOT, endpoint::keys));
     }
@@ -78,6 +83,24 @@ public final class ArchiveEndpoint {
     private void clearAlarm(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
         gate.maintenance().clearRollbackAlarm(exchange.caller(), exchange.reply(ApiJson.strict().writerFor(ClearedAlarm.class)));
+    }
+
+    private void accept(ClientRequest request, Exchange exchange) throws BadRequestException {
+        request.query();
+        gate.maintenance().acceptArchive(exchange.caller(), this::startAccepting,
+                exchange.reply(ApiJson.strict().writerFor(AcceptedArchive.class)));
+    }
+
+    private void startAccepting(Reply<AcceptedArchive> reply) {
+        admit((code, detail) -> reply.failed(Failure.notApplied(code, detail)), files -> () -> {
+            try {
+                reply.ok(files.accept());
+            } catch (RecoveryException | RuntimeException e) {
+                reply.failed(Failure.notApplied(ErrorCode.ARCHIVE_UNREADABLE, String.valueOf(e.getMessage())));
+            } finally {
+                jobs.release(1);
+            }
+        });
     }
 
     private void verify(ClientRequest request, Exchange exchange) throws BadRequestException {
@@ -136,15 +159,22 @@ public final class ArchiveEndpoint {
     }
 
     private void startAt(ClusterPosition now, Exchange exchange, ArchiveJob job) {
+        admit(exchange::problem, files -> {
+            ArchiveStream  out = new ArchiveStream(exchange.stream());
+            out.start();
+            return () -> run(job, files, now, out);
+        });
+    }
+
+    /// @param prepare returns the work for a new thread, which must release its share of `jobs`
+    private void admit(BiConsumer<ErrorCode, String> reject, Function<MemberArchive, Runnable> prepare) {
         MemberArchive files = archive;
         if (files == null) {
-            exchange.problem(ErrorCode.NO_ARCHIVE, "this member has no archive, because it runs without --backup-to");
+            reject.accept(ErrorCode.NO_ARCHIVE, "this member has no archive, because it runs without --backup-to");
         } else if (!jobs.tryAcquire(1)) {
-            exchange.problem(ErrorCode.OVERLOADED, jobs.max() + " requests are already reading the archive, which is the limit");
+            reject.accept(ErrorCode.OVERLOADED, jobs.max() + " requests are already reading the archive, which is the limit");
         } else {
-            ArchiveStream out = new ArchiveStream(exchange.stream());
-            out.start();
-            Thread.ofPlatform().daemon().name("archive-read").start(() -> run(job, files, now, out));
+            Thread.ofPlatform().daemon().name("archive-read").start(prepare.apply(files));
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.List;
 ///
 /// @param snapshots all snapshot files, by index
 /// @param ranges    oldest first; empty if nothing can be restored
-/// @param gaps      between the ranges, and after the last one if the archive is known to have reached further
+/// @param gaps      between the ranges, and before or after them if the archive is known to have reached further
 /// @param files     the number of snapshots and chunks
 /// @param lastIndex the last entry in any chunk
 public record ArchiveCatalog(List<ArchivedSnapshot> snapshots, List<RestorableRange> ranges, List<ArchiveGap> gaps, long files,
@@ -50,7 +50,7 @@ public record ArchiveCatalog(List<ArchivedSnapshot> snapshots, List<RestorableRa
             return true;
         });
         List<ArchiveGap> gaps = gaps(ranges, Math.max(lastMark[0].index(), spans.lastIndex()),
-                ArchiveNames.list(target, ArchiveNames.GAPS, ArchiveGap::parse));
+                ArchiveGap.recorded(target));
         return new ArchiveCatalog(snapshots, List.copyOf(ranges), gaps, snapshots.size() + spans.count(),
                 snapshots.stream().mapToLong(ArchivedSnapshot::sizeBytes).sum() + spans.sizeBytes(), spans.lastIndex());
     }
@@ -96,6 +96,8 @@ public record ArchiveCatalog(List<ArchivedSnapshot> snapshots, List<RestorableRa
 
     private static List<ArchiveGap> gaps(List<RestorableRange> ranges, long reached, List<ArchiveGap> recorded) {
         List<ArchiveGap> gaps = new ArrayList<>();
+        recorded.reversed().stream().filter(gap -> gap.isAtStart() && !ranges.isEmpty() && gap.lastIndex() <= ranges.getFirst().firstIndex())
+                .findFirst().ifPresent(gaps::add);
         for (int i = 0; i < ranges.size(); i++) {
             long first = ranges.get(i).lastIndex() + 1;
             long last = i + 1 < ranges.size() ? ranges.get(i + 1).firstIndex() : reached;

@@ -85,6 +85,11 @@ final class ArchiveClaim {
         }
     }
 
+    /// Whether the cluster had begun to write the timeline before this claim.
+    boolean continuesTimeline() {
+        return source.ancestry().tenuresIn(begin.timeline()).stream().anyMatch(earlier -> earlier.id() != begin.id());
+    }
+
     long term() {
         return begin.term();
     }

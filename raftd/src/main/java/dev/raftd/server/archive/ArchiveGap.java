@@ -1,5 +1,7 @@
 package dev.raftd.server.archive;
 
+import java.io.IOException;
+import java.util.List;
 import static dev.raftd.server.archive.ArchiveNames.decimal;
 
 import dev.raftd.server.archive.ArchiveTarget.StoredFile;
@@ -16,6 +18,24 @@ public record ArchiveGap(long firstIndex, long lastIndex, boolean isRecorded) {
     /// The name of the file that records the gap.
     public String name() {
         return ArchiveNames.GAPS + "/" + decimal(firstIndex) + "-" + decimal(lastIndex);
+    }
+
+    /// Whether the timeline has lost its oldest files, so that no range precedes the gap.
+    public boolean isAtStart() {
+        return firstIndex == 1;
+    }
+
+    /// Omits the last entry, because a gap grows until a snapshot ends it. Only the gap at the start can occur twice.
+    String acceptanceName() {
+        return ArchiveNames.ACCEPTED + (isAtStart() ? "/start-" + decimal(lastIndex) : "/gap-" + decimal(firstIndex));
+    }
+
+    public String sentence(String location) {
+        return "the archive " + location + " lacks the entries " + (isAtStart() ? "up" : Long.toString(firstIndex)) + " to " + lastIndex;
+    }
+
+    static List<ArchiveGap> recorded(ArchiveTarget files) throws IOException {
+        return ArchiveNames.list(files, ArchiveNames.GAPS, ArchiveGap::parse);
     }
 
     static @Nullable ArchiveGap parse(StoredFile file) {

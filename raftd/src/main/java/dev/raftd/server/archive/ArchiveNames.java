@@ -18,6 +18,7 @@ final class ArchiveNames {
     static final String CHANGES = "changes";
     static final String COMPLETE = "complete";
     static final String GAPS = "gaps";
+    static final String ACCEPTED = "accepted";
     static final String CLOCK = "clock";
     static final String TENURES = "tenures";
     static final String TIMELINES = "timelines";

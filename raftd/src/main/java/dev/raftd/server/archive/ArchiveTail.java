@@ -102,6 +102,11 @@ public final class ArchiveTail {
         return Math.max(last().index(), marks.isEmpty() ? 0 : marks.getLast().index());
     }
 
+    /// The last entry was not committed before this time.
+    long lastEntryMillis() {
+        return (lastChunk == null ? base().time() : lastChunk.time()).earliestMillis();
+    }
+
     /// When the timeline was last written.
     public long lastMillis() {
         return Math.max(lastTime().latestMillis(), markedMillis(Long.MAX_VALUE));

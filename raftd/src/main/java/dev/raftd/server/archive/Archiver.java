@@ -57,6 +57,7 @@ public final class Archiver {
     private final TaskFailure writing;
     private final TaskFailure marking;
     private final TaskFailure snapshotting;
+    private final TaskFailure listing;
     private final TaskFailure merging;
     private final TaskFailure deleting;
     private volatile @Nullable ChunkWriter writer;
@@ -85,6 +86,7 @@ public final class Archiver {
         writing = new TaskFailure("the backup", environment.monotonicMillis, 0);
         marking = new TaskFailure("the removal of old marks from the archive", environment.monotonicMillis, 0);
         snapshotting = new TaskFailure("the upload of a snapshot to the archive", environment.monotonicMillis, 0);
+        listing = new TaskFailure("the search for gaps in the archive", environment.monotonicMillis, 0);
         merging = new TaskFailure("the merging of old chunks in the archive", environment.monotonicMillis, 0);
         deleting = new TaskFailure("the removal of old files from the archive", environment.monotonicMillis, 0);
         startMillis = clock.millis();
@@ -115,7 +117,7 @@ public final class Archiver {
 
     private ChunkWriter writerFor(long term) throws IOException {
         ChunkWriter current = writer;
-        if (current != null && current.claim().term() == term && current.claim().isValid()) {
+        if (current != null && current.claim().term() == term && current.claim().isValid() && current.findsLastMark()) {
             return current;
         }
         writer = null;
@@ -130,6 +132,7 @@ public final class Archiver {
         ArchiveClaim claim = current.claim();
         claim.register();
         testTarget(claim);
+        current.gaps().readAcceptances();
         long roundMillis = clock.millis();
         current.checkClock(roundMillis);
         // without the confirmation of a quorum, a newer leader may have committed entries that this member lacks
@@ -184,6 +187,13 @@ public final class Archiver {
             nextUpkeepMillis = nowMillis + Math.min(settings.retention().toMillis() / 4, UPKEEP_INTERVAL_MILLIS_MAX);
         }
         boolean mayWrite = checkedTerm == tasks.writer.claim().term() && writing.message() == null;
+        GapWatch gaps = tasks.writer.gaps();
+        if (mayWrite && listing.isDue(isScheduled || (!gaps.knowsStart() && !tasks.writer.needsSnapshot()))) {
+            attempt(listing, () -> {
+                gaps.check(tasks.writer.archived().index(), clock.millis() - settings.retention().toMillis());
+                return true;
+            });
+        }
         if (snapshotting.isDue(isScheduled || isSnapshotWaiting || tasks.writer.needsSnapshot()) && (mayWrite || isScheduled)) {
             isSnapshotWaiting = true;
             attempt(snapshotting, () -> {
@@ -218,7 +228,7 @@ public final class Archiver {
                 former.snapshots.cancel();
                 return false;
             });
-            List.of(snapshotting, merging, deleting).forEach(TaskFailure::forget);
+            List.of(listing, snapshotting, merging, deleting).forEach(TaskFailure::forget);
         }
         if (current != null) {
             DamagedFiles damaged = new DamagedFiles();
@@ -272,11 +282,13 @@ public final class Archiver {
         if (isStuck) {
             sinceMillis = Math.min(sinceMillis, now - silentMillis);
         }
+        ArchiveGap gap = current == null ? null : current.gaps().unaccepted();
         return new BackupStatus(location, true, safe.index(), safe.revision(), lagEntries, Math.max(0, now - sinceMillis), problem(current),
                 checkedTerm != term && !isStuck,
                 writing.cause() instanceof ArchiveException e && e.fault() == ArchiveException.ArchiveFault.OTHER_CLUSTER,
                 current == null ? null : current.claim().proof().timeline().label(),
-                Objects.equals(replacesFiles, true) ? REPLACES_FILES : null, lost(timelines.uncommittedLosses()));
+                Objects.equals(replacesFiles, true) ? REPLACES_FILES : null, lost(timelines.uncommittedLosses()),
+                gap == null ? null : gap.sentence(location));
     }
 
     private List<LostRevisions> lost(List<LostChanges> uncommitted) {
@@ -287,7 +299,7 @@ public final class Archiver {
     }
 
     private @Nullable String problem(@Nullable ChunkWriter current) {
-        return Stream.of(writing, snapshotting, deleting, merging, marking).map(TaskFailure::message).filter(Objects::nonNull).findFirst()
+        return Stream.of(writing, snapshotting, deleting, merging, marking, listing).map(TaskFailure::message).filter(Objects::nonNull).findFirst()
                 .orElse(current == null ? null : current.claim().proof().tree().ownerFault());
     }
 }

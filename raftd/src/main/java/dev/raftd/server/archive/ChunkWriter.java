@@ -1,5 +1,7 @@
 package dev.raftd.server.archive;
 
+import java.nio.file.NoSuchFileException;
+import org.jspecify.annotations.Nullable;
 import dev.raftd.Invariant;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.server.archive.ArchiveSource.AppliedState;
@@ -19,7 +21,7 @@ final class ChunkWriter {
     /// Small entries take much more memory than their size.
     static final long CHUNK_ENTRIES_MAX = 16_384;
     /// The clocks of members may differ by this much.
-    private static final long CLOCK_SKEW_MILLIS_MAX = 30_000;
+    static final long CLOCK_SKEW_MILLIS_MAX = 30_000;
 
     /// The newest state that can be restored.
     ///
@@ -36,6 +38,8 @@ final class ChunkWriter {
     private final ArchiveSource source;
     private final CommitHistory times;
     private final ArchiveClaim claim;
+    private final GapWatch gaps;
+    private @Nullable CompletionMark lastMark;
     /// Marks that the next one replaces.
     private final List<CompletionMark> oldMarks;
     /// No later entry has earlier times.
@@ -62,9 +66,27 @@ final class ChunkWriter {
         floor = tail.lastTime();
         offsetMillis = (floor.latestMillis() > 0 ? floor.latestMillis() : environment.clock().millis()) - monotonicMillis.getAsLong();
         // a mark before a gap tells how long the range before it stayed current
-        List<ArchiveGap> gaps = ArchiveNames.list(target, ArchiveNames.GAPS, ArchiveGap::parse);
+        List<ArchiveGap> recorded = ArchiveGap.recorded(target);
         oldMarks = new ArrayList<>(tail.marks());
-        oldMarks.removeIf(old -> !gaps.isEmpty() && old.index() < gaps.getLast().firstIndex());
+        oldMarks.removeIf(old -> !recorded.isEmpty() && old.index() < recorded.getLast().firstIndex());
+        gaps = new GapWatch(claim, recorded);
+        gaps.readAcceptances();
+    }
+
+    GapWatch gaps() {
+        return gaps;
+    }
+
+    /// False if an older copy has replaced the archive. A new writer then fills it from the log.
+    boolean findsLastMark() throws IOException {
+        try {
+            if (lastMark != null) {
+                target.read(lastMark.name()).close();
+            }
+            return true;
+        } catch (NoSuchFileException e) {
+            return false;
+        }
     }
 
     ArchiveClaim claim() {
@@ -175,9 +197,9 @@ final class ChunkWriter {
             // the snapshot may be from a later term
             return;
         }
-        if (archived.index() > 0) {
+        if (archived.index() > 0 || (claim.continuesTimeline() && start > claim.proof().timeline().branch().index())) {
             ArchiveGap gap = new ArchiveGap(archived.index() + 1, start, true);
-            target.create(gap.name(), new byte[0]);
+            gaps.record(gap);
             LOG.warn("the archive {} has a gap after revision {}: the log was truncated before the entries {} to {} were archived",
                     target.location(), archived.revision(), gap.firstIndex(), gap.lastIndex());
         }
@@ -193,6 +215,7 @@ final class ChunkWriter {
     void markComplete(long millis) throws IOException {
         CompletionMark mark = new CompletionMark(archived.index(), millis);
         target.create(mark.name(), new byte[0]);
+        lastMark = mark;
         oldMarks.remove(mark);
         oldMarks.add(mark);
         advance(archived, millis);

@@ -1,5 +1,6 @@
 package dev.raftd.server.archive;
 
+import java.util.Objects;
 import dev.raftd.server.archive.ArchivedTimeline.BranchCause;
 import dev.raftd.server.kv.Ancestry.LostChanges;
 import dev.raftd.server.kv.TimelineCommand;
@@ -21,6 +22,7 @@ final class TimelineChoice {
     // Retries use the same ids, so that they leave no unused files behind.
     private long nextArchiveId;
     private @Nullable ArchivedTimeline uncommittedChild;
+    private long claimedTimeline;
     private volatile List<LostChanges> uncommittedLosses = List.of();
 
     TimelineChoice(ArchiveTarget target, ArchiveSource source, Archiver.Environment environment) {
@@ -36,10 +38,10 @@ final class TimelineChoice {
     }
 
     /// @param archivedMillis see [Ancestry#archivedMillis]
-    /// @throws ArchiveException OTHER_CLUSTER, DAMAGED, NEWER_FORMAT
+    /// @throws ArchiveException MISSING, OTHER_CLUSTER, DAMAGED, NEWER_FORMAT
     ArchiveClaim claim(long term, long archivedMillis) throws IOException {
         Descent.requireQuorum(target, source);
-        TimelineTree tree = TimelineTree.find(target);
+        TimelineTree tree = new MissingPast(target, source).requireTimeline(claimedTimeline);
         if (tree == null || tree.ownerText() == null) {
             writeOwner(tree);
             tree = TimelineTree.read(target);
@@ -51,8 +53,11 @@ final class TimelineChoice {
         }
         ArchiveTail tail = ArchiveTail.read(timeline.filesIn(target));
         TimelineRules.Verdict verdict = descent.judge(tail);
-        boolean isLeaf = tree.timelines().getLast().equals(timeline);
-        Map<ArchivedTimeline, ArchiveTail> tails = isLeaf && verdict.branch() == null ? Map.of(timeline, tail) : tree.tails(target);
+        boolean isAlone = tree.timelines().size() == 1;
+        Map<ArchivedTimeline, ArchiveTail> tails = isAlone && verdict.branch() == null ? Map.of(timeline, tail) : tree.tails(target);
+        if (!Objects.equals(tree.ownerText(), ArchiveOwner.text(target))) {
+            throw new IOException(target.location() + " was replaced while the leader read it; check that its volume is mounted");
+        }
         if (source.leadingTerm() != term) {
             throw new IOException("the leader has changed");
         }
@@ -68,6 +73,7 @@ final class TimelineChoice {
             source.commit(begin);
             uncommittedLosses = List.of();
         }
+        claimedTimeline = timeline.id();
         return new ArchiveClaim(target, source, new ArchiveClaim.Proof(tree, timeline, tail, verdict.shared()), begin);
     }
 

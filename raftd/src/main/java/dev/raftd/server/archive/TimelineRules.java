@@ -38,7 +38,7 @@ record TimelineRules(long clusterId, Ancestry ancestry) {
     /// @param shared no entry of the timeline up to this point is another history's
     record Verdict(@Nullable BranchCause branch, StorePoint shared) {}
 
-    /// @param losses     the rest of the home timeline, and the timelines in which the cluster had continued, oldest first
+    /// @param losses     the rest of the home timeline, and the timelines that have superseded it, oldest first
     /// @param isRecorded whether the archive already shows a rollback from the home timeline
     record Branching(BranchCause cause, StorePoint point, List<LostChanges> losses, boolean isRecorded) {}
 
@@ -56,6 +56,22 @@ record TimelineRules(long clusterId, Ancestry ancestry) {
         }
         return timelines.reversed().stream().filter(each -> each.clusterId() == clusterId && registered.contains(each.id())).findFirst()
                 .orElse(null);
+    }
+
+    /// Null if this cluster has written no timeline, or only below format level 5.
+    @Nullable
+    Tenure lastOwnTenure() {
+        return ancestry.tenures().reversed().stream().filter(tenure -> !tenure.isInherited()).findFirst().orElse(null);
+    }
+
+    /// The timeline that the cluster wrote last, if the target lacks it; otherwise 0.
+    ///
+    /// @param tree          null for an empty target
+    /// @param knownTimeline the one that this process wrote last, or 0; it counts only while the store records none
+    long missingTimeline(@Nullable TimelineTree tree, long knownTimeline) {
+        Tenure last = lastOwnTenure();
+        long written = last == null ? knownTimeline : last.timeline();
+        return tree != null && tree.timelines().stream().anyMatch(each -> each.id() == written) ? 0 : written;
     }
 
     Verdict judge(ArchivedTimeline home, Findings found) {
@@ -108,13 +124,13 @@ record TimelineRules(long clusterId, Ancestry ancestry) {
     Branching branching(TimelineTree tree, Map<ArchivedTimeline, ArchiveTail> tails, ArchivedTimeline home, Verdict verdict) {
         ArchiveTail own = Objects.requireNonNull(tails.get(home));
         boolean isRestored = verdict.branch == BranchCause.RESTORE;
-        // The cluster has been in these children before. Others are copies that ran beside it, or histories that a restore gives up.
-        List<ArchivedTimeline> successors = tree.timelines().stream().filter(child -> !child.isFirst() && child.parent() == home.id())
-                .filter(child -> isRestored ? child.clusterId() == clusterId : child.startedMillis() > own.lastMillis()).toList();
+        long leftMillis = isRestored ? firstStartMillis(tree, home) - 1 : Math.max(home.startedMillis(), own.lastMillis());
+        List<ArchivedTimeline> successors = tree.timelines().stream()
+                .filter(other -> supersedes(other, Objects.requireNonNull(tails.get(other)), leftMillis) && !other.equals(home)).toList();
         StorePoint end = new StorePoint(own.reachedIndex(), own.last().revision());
         StorePoint shared = verdict.branch == null ? verdict.shared.min(end) : verdict.shared;
         // an earlier leader has found the rollback while its log still showed it
-        StorePoint recorded = successors.stream().filter(child -> child.cause() == BranchCause.ROLLBACK).map(ArchivedTimeline::branch)
+        StorePoint recorded = successors.stream().filter(child -> child.parent() == home.id() && child.cause() == BranchCause.ROLLBACK).map(ArchivedTimeline::branch)
                 .findFirst().orElse(null);
         List<LostChanges> losses = new ArrayList<>();
         if (verdict.branch == BranchCause.ROLLBACK) {
@@ -122,13 +138,25 @@ record TimelineRules(long clusterId, Ancestry ancestry) {
         } else if (verdict.branch == BranchCause.UNPROVEN && recorded != null) {
             addLoss(losses, home, own, recorded);
         }
-        tails.forEach((timeline, tail) -> {
-            if (tree.lineage(timeline, StorePoint.UNBOUNDED).stream().map(Ancestor::timeline).anyMatch(successors::contains)) {
-                addLoss(losses, timeline, tail, new StorePoint(0, timeline.branch().revision()));
-            }
-        });
+        for (ArchivedTimeline other : successors) {
+            StorePoint kept = tree.lineage(home, shared).stream().filter(ancestor -> ancestor.timeline().equals(other)).map(Ancestor::limit)
+                    .findFirst().orElse(new StorePoint(0, other.branch().revision()));
+            addLoss(losses, other, Objects.requireNonNull(tails.get(other)), kept);
+        }
         BranchCause cause = losses.isEmpty() || isRestored ? verdict.branch : BranchCause.ROLLBACK;
         return cause == null ? null : new Branching(cause, shared, List.copyOf(losses), recorded != null);
+    }
+
+    /// When a restored cluster first branched from its home; the maximum if it never has. The restore gave up all earlier timelines.
+    private long firstStartMillis(TimelineTree tree, ArchivedTimeline home) {
+        return tree.timelines().stream().filter(child -> !child.isFirst() && child.parent() == home.id() && child.clusterId() == clusterId)
+                .mapToLong(ArchivedTimeline::startedMillis).min().orElse(Long.MAX_VALUE);
+    }
+
+    /// Whether a timeline, wherever it is in the tree, began or received entries after the cluster's last write to the archive. A rehearsal
+    /// beside the cluster also receives entries during an election, so those count only after a longer absence.
+    private static boolean supersedes(ArchivedTimeline other, ArchiveTail tail, long leftMillis) {
+        return other.startedMillis() > leftMillis || tail.lastEntryMillis() - ChunkWriter.CLOCK_SKEW_MILLIS_MAX > leftMillis;
     }
 
     private static void addLoss(List<LostChanges> losses, ArchivedTimeline timeline, ArchiveTail tail, StorePoint kept) {

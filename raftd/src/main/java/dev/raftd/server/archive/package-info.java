@@ -28,6 +28,11 @@
 ///     timelines/TIME-ID-CLUSTER-PARENT-INDEX-REVISION-CAUSE     empty: a timeline has branched; see `ArchivedTimeline`
 ///     timeline-ID/                                              its files: all the above, except `owner` and `timelines/`
 ///
+/// Only an operator's command creates these empty files, which earlier releases ignore; see `MissingPast`.
+///
+///     accepted/tenure-ID                                        the target may lack the timeline of this tenure
+///     accepted/gap-FIRST, accepted/start-LAST                   in a timeline: this gap raises no warning
+///
 /// Numbers have 16 or more decimal digits, so that names sort by index. A chunk's name starts with its last index, so that a listing can
 /// start at any entry. Ids and hashes are hexadecimal. Times are milliseconds since the epoch. Other files are ignored.
 ///
@@ -41,11 +46,12 @@
 /// 4. A snapshot is written after the chunks up to its index, unless it starts a range. So a leader finds the end of the archive by listing
 ///    the chunks from the newest snapshot on.
 /// 5. A leader appends to a timeline only if it has proved that all of it is its own past. Otherwise it branches, or, while it must keep to
-///    format 1, writes nothing. A cluster that descends from no timeline writes nothing. No verdict depends on a process's memory.
+///    format 1, writes nothing. A cluster that descends from no timeline writes nothing. No proof depends on a process's memory.
 /// 6. A file expires only if it is the cluster's own past, and precedes a snapshot that is older than the retention period and has just been
 ///    verified. For this, time passes no faster than on the leader's monotonic clock. Changes beyond a branch point stay restorable.
 /// 7. A chunk is deleted earlier only after a larger chunk with its entries has been read back.
 /// 8. The status reports the newest state that can be restored, not the last one that was written.
+/// 9. A leader writes nothing to a target that lacks the cluster's last timeline, and reports each gap, until an operator accepts that.
 ///
 /// Threads: `archive` writes chunks, and `archive-upkeep` uploads snapshots, merges chunks and deletes old files. The raft loop only notes
 /// times, and never waits for them. Targets are thread-safe, and catalogs are immutable.

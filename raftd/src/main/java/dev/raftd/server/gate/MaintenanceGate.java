@@ -1,5 +1,7 @@
 package dev.raftd.server.gate;
 
+import dev.raftd.api.AcceptedArchive;
+import java.util.function.Consumer;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.ClearedAlarm;
 import dev.raftd.server.kv.Command;
@@ -71,6 +73,15 @@ public final class MaintenanceGate {
                     } else {
                         guard.write(caller, command, null, AuthGate.applied(audited, _ -> cleared));
                     }
+                })));
+    }
+
+    /// @param accept changes the archive and then replies; it is called after a linearizable read, and must not block
+    public void acceptArchive(Caller caller, Consumer<Reply<AcceptedArchive>> accept, Reply<AcceptedArchive> reply) {
+        guard.administer(caller, Action.Administration.SET_ALARM, "backup accept", reply,
+                (requests, audited) -> requests.read(false, audited.after((StoreView view) -> {
+                    view.close();
+                    accept.accept(audited);
                 })));
     }
 

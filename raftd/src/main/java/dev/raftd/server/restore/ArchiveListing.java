@@ -51,11 +51,14 @@ record ArchiveListing(String location, ArchivedTimeline timeline, ArchiveCatalog
     }
 
     String describe(ArchiveGap gap) {
+        if (gap.isAtStart()) {
+            return gap.sentence(location) + ", because its oldest files were removed, or could not be written for too long";
+        }
         RestorableRange before = catalog.ranges().stream().filter(range -> range.lastIndex() < gap.firstIndex()).toList().getLast();
         String end = catalog.ranges().stream().filter(range -> range.firstIndex() >= gap.firstIndex()).findFirst()
                 .map(after -> ", up to the snapshot of revision " + after.firstRevision()).orElse("");
         String cause = gap.isRecorded()
-                ? "because the cluster could not write to the archive for too long"
+                ? "because the cluster could not write to the archive for too long, or an older copy replaced the archive"
                 : "because no file in " + location + "/changes has entry " + gap.firstIndex();
         return "the entries " + gap.firstIndex() + " to " + gap.lastIndex() + " form a gap after revision " + before.lastRevision() + end
                 + ", " + cause;

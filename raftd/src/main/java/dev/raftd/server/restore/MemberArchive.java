@@ -1,5 +1,7 @@
 package dev.raftd.server.restore;
 
+import dev.raftd.api.AcceptedArchive;
+import dev.raftd.server.archive.MissingPast;
 import dev.raftd.api.ArchiveProgress;
 import dev.raftd.api.ArchiveReport;
 import dev.raftd.api.Bytes;
@@ -63,8 +65,27 @@ public final class MemberArchive {
     }
 
     public ArchiveReport verify(ClusterPosition now, Consumer<ArchiveProgress> progress) throws RecoveryException, InterruptedException {
+        awaitOwnArchive(progress);
         ArchiveReader archive = await(now, progress, _ -> false);
         return alone(progress, () -> ArchiveVerifier.verify(archive, now));
+    }
+
+    /// Fails if the target lacks the cluster's timeline. If an operator has accepted that, waits until the leader has created the archive.
+    private void awaitOwnArchive(Consumer<ArchiveProgress> progress) throws RecoveryException, InterruptedException {
+        MissingPast past = new MissingPast(target, member.source());
+        ArchiveFiles.Reading<Boolean> isPending = () -> {
+            progress.accept(new ArchiveProgress("listing the archive", 0, 0));
+            return past.requireTimeline(0) == null && past.isAccepted();
+        };
+        long startNanos = System.nanoTime();
+        while (ArchiveFiles.call(isPending) && System.nanoTime() - startNanos < lagMax.toNanos()) {
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /// See [MissingPast#accept].
+    public AcceptedArchive accept() throws RecoveryException {
+        return new AcceptedArchive(ArchiveFiles.call(new MissingPast(target, member.source())::accept));
     }
 
     /// The store's revision at a time.

@@ -1,5 +1,12 @@
 package dev.raftd.server.sim;
 
+import dev.raftd.why.ClusterEvidence;
+import dev.raftd.server.reply.Result;
+import dev.raftd.why.HealthCheck;
+import dev.raftd.why.CauseCode;
+import dev.raftd.api.StatusResponse;
+import dev.raftd.server.archive.MissingPast;
+import dev.raftd.api.Evidence;
 import static dev.raftd.server.sim.RepairWorld.check;
 
 import dev.raftd.api.ArchiveReport;
@@ -52,6 +59,8 @@ import org.jspecify.annotations.Nullable;
 /// another exactly if that has all its keys.
 final class BackupRules {
     static final ScratchSpace SCRATCH = ScratchSpace.unlimited(SimDisk::new);
+    /// A leader whose requests hang reports a lag after ten seconds.
+    static final long NOTICE_MILLIS = 12_000;
 
     /// A moment that the archive has listed.
     ///
@@ -64,6 +73,9 @@ final class BackupRules {
     private final SimTarget files;
     private final Set<Moment> listed = new LinkedHashSet<>();
     private final Map<String, Long> startMillis = new TreeMap<>();
+    private final Set<Long> acceptedGaps = new TreeSet<>();
+    /// When the target last had the cluster's whole past.
+    private long wholeMillis;
 
     BackupRules(RepairWorld world, SimBackup backup) {
         this.world = world;
@@ -160,9 +172,65 @@ final class BackupRules {
                 "the only copy of the writes up to entry " + moment.index + " of " + moment.timeline + " was deleted");
     }
 
+    /// Runs `why --check` if the target has lacked a part of the cluster's past for long enough.
+    ///
+    /// @param timeline the one that the target must hold
+    void checkDiagnosis(RepairMember leader, long timeline) {
+        if (!lacksPast(timeline)) {
+            wholeMillis = nowMillis();
+        } else if (nowMillis() - wholeMillis > NOTICE_MILLIS) {
+            leader.replica.inspection().why(0, result -> {
+                if (result instanceof Result.Ok<Evidence>(Evidence evidence)) {
+                    world.events.after(0, () -> checkNotOk(evidence, timeline));
+                }
+            });
+            leader.machine.run(leader::work);
+        }
+    }
+
+    /// The diagnosis must name the backup, so that another fault of the simulation cannot hide its silence.
+    private void checkNotOk(Evidence leader, long timeline) {
+        StatusResponse status = leader.status();
+        BackupStatus reported = status == null ? null : status.backup();
+        if (reported != null && reported.writing() && !reported.checking() && lacksPast(timeline)) {
+            HealthCheck health = HealthCheck.of(new ClusterEvidence(List.of(leader), List.of()));
+            boolean isNamed = health.diagnosis().causes().stream().anyMatch(cause -> cause.code() == CauseCode.BACKUP_BEHIND);
+            check(isNamed && health.severity() != HealthCheck.Severity.OK, "NOT_OK", "the archive lacks its past, but " + reported);
+            world.coverage.hit(reported.gap() == null ? "not OK: backup fails" : "not OK: gap");
+        }
+    }
+
+    /// Whether a timeline is absent, or has a gap that the operator has not accepted.
+    private boolean lacksPast(long timeline) {
+        try {
+            TimelineTree tree = TimelineTree.find(files);
+            for (ArchivedTimeline each : tree == null ? List.<ArchivedTimeline>of() : tree.timelines()) {
+                if (each.id() == timeline) {
+                    return ArchiveCatalog.read(each.filesIn(files)).gaps().stream().anyMatch(gap -> !acceptedGaps.contains(gap.firstIndex()));
+                }
+            }
+            return true;
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
     /// Whether the archive has listed writes of a timeline that a store lacks.
     boolean hasOtherWrites(long timeline, Set<Bytes> keys) {
         return listed.stream().anyMatch(moment -> moment.timeline.equals(Identity.hex(timeline)) && !keys.containsAll(moment.keys));
+    }
+
+    /// Does what `raftctl backup accept` does.
+    void accept(RepairMember member) {
+        try {
+            check(!new MissingPast(files, member.backup().source()).accept().isEmpty(), "BACKUP_RESUMES", "there is nothing to accept");
+            TimelineTree tree = TimelineTree.find(files);
+            for (ArchivedTimeline each : tree == null ? List.<ArchivedTimeline>of() : tree.timelines()) {
+                ArchiveCatalog.read(each.filesIn(files)).gaps().forEach(gap -> acceptedGaps.add(gap.firstIndex()));
+            }
+        } catch (IOException e) {
+            throw new RepairWorld.BrokenInvariant("BACKUP_RESUMES", String.valueOf(e.getMessage()));
+        }
     }
 
     /// Compares a stopped member with the archive, as `raftd recover inspect` does.

@@ -43,6 +43,7 @@ import java.util.stream.Stream;
 /// | `NO_FOUNDING` | no member founds a cluster beside an archive, unless an operator asks for it |
 /// | `ALARM` | a rollback, and nothing else, raises the alarm, which survives restarts and elections |
 /// | `BACKUP_RESUMES` | once the faults end, the backup works again without a command |
+/// | `NOT_OK` | while the target lacks the cluster's timeline or a part of it, `why --check` does not print OK |
 /// | `ADVICE` | a survivor is preferred to the archive only if it has all archived writes |
 /// | `OWN_HISTORY` | a cluster neither changes nor reverts to another cluster's history |
 public final class BackupSimulation {
@@ -60,6 +61,11 @@ public final class BackupSimulation {
     /// The keys up to the newest revision that a leader has reported as restorable.
     private Set<Bytes> promised = Set.of();
     private boolean mayHaveAlarm;
+    /// The timeline that the cluster wrote when its target was swapped; 0 while the real target is in place.
+    private long swappedTimeline;
+    private boolean isAccepted;
+    /// The last timeline that a leader has reported as restorable.
+    private long writtenTimeline;
     private long writes;
 
     private BackupSimulation(RepairWorld world) {
@@ -87,11 +93,14 @@ public final class BackupSimulation {
         copyVolumes();
         for (int i = 0; i < EPISODES; i++) {
             disturb();
-            switch (random.below(6)) {
+            switch (random.below(9)) {
                 case 0 -> loseOneVolume();
                 case 1 -> loseTwoVolumes();
                 case 2 -> restore();
-                default -> rollBack();
+                case 3 -> unmount();
+                case 4 -> returnToSibling();
+                case 5 -> rollBackArchive();
+                default -> rollBack(random.pick(copies));
             }
             pass(random.between(0, 20 * SECOND));
             rules.checkArchive();
@@ -104,6 +113,68 @@ public final class BackupSimulation {
         random.pick(world.machines).replaceVolume(new SimDisk());
         disturb();
         recover();
+    }
+
+    /// An empty directory takes the place of the archive for a while. The operator may accept it, and later the archive again.
+    private void unmount() {
+        recover();
+        swappedTimeline = writtenTimeline;
+        Map<String, byte[]> archive = backup.swap(Map.of());
+        disturb();
+        endFaults();
+        pass(BackupRules.NOTICE_MILLIS * RunParameters.MILLIS + 2 * SECOND);
+        if (random.percent(40)) {
+            var _ = backup.swap(Map.of());
+            acceptTarget();
+            swappedTimeline = writtenTimeline;
+            var _ = swapWhileStopped(archive);
+            acceptTarget();
+        } else {
+            var _ = backup.swap(archive);
+            swappedTimeline = 0;
+            recover();
+        }
+    }
+
+    private void acceptTarget() {
+        endFaults();
+        await("RECOVERY", () -> world.isWhole() && leaders().anyMatch(leader -> leader.backup().archiver().status().problem() != null));
+        rules.accept(leaders().findFirst().orElseThrow());
+        isAccepted = true;
+        recover();
+        isAccepted = false;
+        swappedTimeline = 0;
+        world.coverage.hit("target accepted");
+    }
+
+    /// An older copy takes the place of the archive for a while.
+    private void rollBackArchive() {
+        recover();
+        Map<String, byte[]> older = new TreeMap<>(backup.files);
+        pass(random.between(0, 20 * SECOND));
+        swappedTimeline = writtenTimeline;
+        Map<String, byte[]> archive = swapWhileStopped(older);
+        disturb();
+        var _ = swapWhileStopped(archive);
+        recover();
+        swappedTimeline = 0;
+    }
+
+    private Map<String, byte[]> swapWhileStopped(Map<String, byte[]> content) {
+        world.machines.forEach(RepairMachine::stop);
+        pass(SimTarget.LATE_NANOS_MAX);
+        return backup.swap(content);
+    }
+
+    /// Two timelines branch from the same parent, and then the volumes of the first one come back.
+    private void returnToSibling() {
+        VolumeCopies parent = random.pick(copies);
+        attach(parent);
+        recover();
+        copyVolumes();
+        attach(parent);
+        recover();
+        rollBack(copies.getLast());
     }
 
     /// The survivor may be behind the archive, and the operator continues with it anyway.
@@ -177,14 +248,18 @@ public final class BackupSimulation {
     }
 
     /// The copies may also be from a history that an earlier disaster has ended.
-    private void rollBack() {
-        VolumeCopies copy = random.pick(copies);
+    private void attach(VolumeCopies copy) {
         endHistory(copy.clusterId);
         mayHaveAlarm = true;
         backup.reachedMillis = new TreeMap<>(copy.reachedMillis);
         for (int i = 0; i < copy.disks.size(); i++) {
             world.machines.get(i).replaceVolume(copy.disks.get(i).copy());
         }
+    }
+
+    private void rollBack(VolumeCopies copy) {
+        long superseding = writtenTimeline;
+        attach(copy);
         disturb();
         recover();
         world.machines.forEach(RepairMachine::restart);
@@ -194,6 +269,10 @@ public final class BackupSimulation {
             check(world.running().stream().noneMatch(member -> member.backup().archiver().status().lost().isEmpty()), "ALARM",
                     "the cluster has lost archived writes, but has no alarm");
             world.coverage.hit("alarm after a rollback");
+        }
+        if (last != null && !last.isInherited() && rules.hasOtherWrites(superseding, promised)) {
+            check(leaders().allMatch(leader -> leader.backup().source().ancestry().losses().stream().anyMatch(loss -> loss.timeline() == superseding)),
+                    "ALARM", "no alarm names the timeline that was written last");
         }
     }
 
@@ -299,11 +378,21 @@ public final class BackupSimulation {
     }
 
     private void checkLeader(RepairMember leader) {
-        rules.checkStatus(leader.backup());
+        if (swappedTimeline == 0) {
+            rules.checkStatus(leader.backup());
+        }
         BackupStatus status = leader.backup().archiver().status();
+        if (status.timeline() != null && status.index() > 0) {
+            writtenTimeline = Long.parseUnsignedLong(status.timeline(), 16);
+        }
         check(mayHaveAlarm || status.lost().isEmpty(), "ALARM", "nothing was rolled back, but the leader reports " + status);
         Set<Bytes> keys = BackupRules.keys(leader.turns.openStore(), status.revision());
         promised = keys.size() > promised.size() ? keys : promised;
+        long current = status.timeline() == null ? writtenTimeline : Long.parseUnsignedLong(status.timeline(), 16);
+        long expected = swappedTimeline != 0 && !isAccepted ? swappedTimeline : current;
+        if (expected != 0) {
+            rules.checkDiagnosis(leader, expected);
+        }
     }
 
     private void await(String invariant, BooleanSupplier condition) {

@@ -1,5 +1,7 @@
 package dev.raftd.server.sim;
 
+import dev.raftd.server.replica.AuthListener;
+import dev.raftd.server.inspect.Inspector;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.raft.Logger;
@@ -103,7 +105,9 @@ final class RepairMember implements Transport {
         commits = new CommitHistory(recovered.log()::firstIndex);
         ReplicaListeners listeners = new ReplicaListeners(StoreListener.NONE,
                 world.backup == null ? List.of() : List.of(ArchivedReplica.recording(commits)),
-                new ReplicaListeners.Forwarding(() -> driver().forwarder(), this::forward));
+                () -> AuthListener.NONE, (before, _) -> before.close(), _ -> {}, () -> {},
+                new ReplicaListeners.Forwarding(() -> driver().forwarder(), this::forward),
+                new Inspector.Reports(() -> backup == null ? null : backup.archiver().status(), () -> null, Inspector.Reports.NONE.tls()));
         replica = new Replica(config, recovered, bootstrap,
                 new Replica.ReplicaEnvironment(_ -> this, task -> machine.after(RunParameters.MILLIS, task), watch,
                         world.events::nowNanos, PeerProbe.NONE, () -> machine.after(0, () -> stopAfterRemoval(dir))),

@@ -51,6 +51,14 @@ final class SimBackup {
         return new MemberBackup(source, archiver);
     }
 
+    /// Replaces the content of the target, and returns the former content.
+    Map<String, byte[]> swap(Map<String, byte[]> content) {
+        Map<String, byte[]> former = new TreeMap<>(files);
+        files.clear();
+        files.putAll(content);
+        return former;
+    }
+
     /// Records the stores that a member has gone through.
     void observe(ArchiveSource member) {
         long index = member.applied().index();

@@ -269,7 +269,12 @@ final class ArchiverTest extends ArchiverFixture {
         assertThat(run(archiver)).returns(2L, BackupStatus::revision).returns(2L, BackupStatus::lagEntries)
                 .returns(10_000L, BackupStatus::lagMillis).matches(BackupStatus::needsAttention);
         target.fails = _ -> false;
-        assertThat(run(archiver)).isEqualTo(status(3, 4, 0, 0, null));
+        assertThat(run(archiver)).satisfies(this::hasCaughtUpAfterAGap);
+    }
+
+    private void hasCaughtUpAfterAGap(BackupStatus found) throws IOException {
+        assertThat(found).usingRecursiveComparison().ignoringFields("gap").isEqualTo(status(3, 4, 0, 0, null));
+        assertThat(found.gap()).endsWith("lacks the entries 2 to 3");
     }
 
     @Test
@@ -290,7 +295,7 @@ final class ArchiverTest extends ArchiverFixture {
         target.fails = call -> call.startsWith("create snapshots/");
         assertThat(runAfter(Duration.ofMinutes(1), archiver).revision()).isEqualTo(2);
         target.fails = _ -> false;
-        assertThat(run(archiver)).isEqualTo(status(3, 4, 0, 0, null));
+        assertThat(run(archiver)).satisfies(this::hasCaughtUpAfterAGap);
     }
 
     @Test

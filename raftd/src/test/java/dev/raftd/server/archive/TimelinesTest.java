@@ -217,15 +217,48 @@ final class TimelinesTest extends ArchiverFixture {
     }
 
     @Test
-    void clusterReturnsToItsArchiveAfterAnEmptyMountPointStoodInItsPlace() throws Exception {
-        Path away = Files.move(root, dir.resolve("away"));
-        Files.createDirectory(root);
-        leader.put("b");
-        assertThat(run(archiver).timeline()).isNotEqualTo(first);
-        Files.move(root, dir.resolve("mount point"));
-        Files.move(away, root);
-        assertThat(run(archiver)).returns(first, BackupStatus::timeline).returns(List.of(), BackupStatus::lost);
-        assertThat(faults(leader)).isEmpty();
+    void volumesOfASupersededSiblingRaiseTheAlarm() {
+        FakeLeader b = leader.copy().elect().put("b");
+        b.clusterId = 43;
+        run(archiverOf(b));
+        copy.clusterId = 44;
+        BackupStatus c = run(archiverOf(copy.put("c")));
+        assertThat(c.lost()).isEmpty();
+
+        BackupStatus returned = run(archiverOf(b.elect()));
+
+        assertThat(returned.lost()).containsExactly(new LostRevisions(c.timeline(), 3, 3, List.of("--timeline", c.timeline())));
+        b.run(new TimelineCommand.ClearLosses());
+        assertThat(run(archiverOf(b.elect())).lost()).isEmpty();
+        assertThat(run(archiverOf(copy.elect())).lost()).map(LostRevisions::timeline).containsExactly(returned.timeline());
+    }
+
+    @Test
+    void volumesFromBeforeTheFirstStartOfARestoredClusterNameLaterSiblings() {
+        String b = restoreAndPut("b");
+        copy.clusterId = 44;
+        String c = run(archiverOf(copy.put("c"))).timeline();
+        leader.clusterId = 43;
+
+        assertThat(run(archiverOf(leader.elect())).lost()).map(LostRevisions::timeline).containsExactly(b, c);
+    }
+
+    @Test
+    void timelineThatBeganBesideTheClusterSupersedesItOnlyAfterALongerAbsence() {
+        copy.clusterId = 43;
+        Archiver beside = archiverOf(copy);
+        String other = run(beside).timeline();
+        run(archiver);
+        now = now.plusSeconds(3);
+        copy.put("during an election");
+        run(beside);
+        assertThat(run(archiverOf(leader.elect())).lost()).isEmpty();
+
+        now = now.plusSeconds(60);
+        copy.put("later");
+        run(beside);
+
+        assertThat(run(archiverOf(leader.elect())).lost()).map(LostRevisions::timeline).containsExactly(other);
     }
 
     /// Starts a timeline of another cluster at the end of the first one, as a restore does.

@@ -40,17 +40,20 @@ class RepairMutantTest {
             "repairsInALoop", new Expected("LIMIT", 9),
             "deletesDamagedData", new Expected("SET_ASIDE", 3));
 
-    private static final Map<String, Expected> EXPECTED_OF_BACKUP = Map.of(
-            "followsAnAncestorBeyondTheBranch", new Expected("EXACT_RESTORE", 2),
-            "mergesWithTheFirstTime", new Expected("EXACT_RESTORE", 1),
-            "reportsWhatWasWritten", new Expected("TRUE_STATUS", 2),
-            "forgetsTheLagOfTheFormerLeader", new Expected("TRUE_STATUS", 1),
-            "expiresBeyondTheBranch", new Expected("KEPT", 1),
-            "foundsBesideAnUnreadableArchive", new Expected("NO_FOUNDING", 5),
-            "forgetsTheAlarmAtAnElection", new Expected("ALARM", 2),
-            "refusesItsArchiveAfterARestore", new Expected("BACKUP_RESUMES", 1),
-            "prefersTheSurvivor", new Expected("ADVICE", 1),
-            "trustsTheClusterId", new Expected("OWN_HISTORY", 2));
+    private static final Map<String, Expected> EXPECTED_OF_BACKUP = Map.ofEntries(
+            Map.entry("followsAnAncestorBeyondTheBranch", new Expected("EXACT_RESTORE", 2)),
+            Map.entry("mergesWithTheFirstTime", new Expected("EXACT_RESTORE", 1)),
+            Map.entry("reportsWhatWasWritten", new Expected("TRUE_STATUS", 2)),
+            Map.entry("forgetsTheLagOfTheFormerLeader", new Expected("TRUE_STATUS", 1)),
+            Map.entry("expiresBeyondTheBranch", new Expected("KEPT", 1)),
+            Map.entry("foundsBesideAnUnreadableArchive", new Expected("NO_FOUNDING", 5)),
+            Map.entry("forgetsTheAlarmAtAnElection", new Expected("ALARM", 2)),
+            Map.entry("refusesItsArchiveAfterARestore", new Expected("BACKUP_RESUMES", 1)),
+            Map.entry("prefersTheSurvivor", new Expected("ADVICE", 1)),
+            Map.entry("trustsTheClusterId", new Expected("OWN_HISTORY", 2)),
+            Map.entry("startsAnArchiveBelowTheMountPoint", new Expected("NOT_OK", 1)),
+            Map.entry("callsAGapHealthy", new Expected("NOT_OK", 1)),
+            Map.entry("overlooksASibling", new Expected("ALARM", 1)));
 
     private static final Map<String, Expected> EXPECTED_OF_COPY = Map.ofEntries(
             Map.entry("everyFounderImports", new Expected("ONE_IMPORT", 33)),
