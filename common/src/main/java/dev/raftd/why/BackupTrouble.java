@@ -61,7 +61,7 @@ record BackupTrouble(ClusterState state) {
                 : " is " + Phrases.time(backup.lagMillis()) + " behind, at revision " + backup.revision();
         String next = backup.foreign()
                 ? "check that the right volume is mounted; restore the archive if it has the data that you want, "
- + "and otherwise give this cluster another --backup-to"
+                        + "and otherwise give this cluster another --backup-to"
                 : CauseCode.BACKUP_BEHIND.next();
         return new Cause(CauseCode.BACKUP_BEHIND, leader.id(),
                 "the backup to " + backup.location() + extent + (backup.problem() == null ? "" : ": " + backup.problem()),

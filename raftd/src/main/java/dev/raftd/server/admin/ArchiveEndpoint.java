@@ -160,7 +160,7 @@ public final class ArchiveEndpoint {
 
     private void startAt(ClusterPosition now, Exchange exchange, ArchiveJob job) {
         admit(exchange::problem, files -> {
-            ArchiveStream  out = new ArchiveStream(exchange.stream());
+            ArchiveStream out = new ArchiveStream(exchange.stream());
             out.start();
             return () -> run(job, files, now, out);
         });

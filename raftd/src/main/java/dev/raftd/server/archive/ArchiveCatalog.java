@@ -96,7 +96,8 @@ public record ArchiveCatalog(List<ArchivedSnapshot> snapshots, List<RestorableRa
 
     private static List<ArchiveGap> gaps(List<RestorableRange> ranges, long reached, List<ArchiveGap> recorded) {
         List<ArchiveGap> gaps = new ArrayList<>();
-        recorded.reversed().stream().filter(gap -> gap.isAtStart() && !ranges.isEmpty() && gap.lastIndex() <= ranges.getFirst().firstIndex())
+        recorded.reversed().stream()
+                .filter(gap -> gap.isAtStart() && !ranges.isEmpty() && gap.lastIndex() <= ranges.getFirst().firstIndex())
                 .findFirst().ifPresent(gaps::add);
         for (int i = 0; i < ranges.size(); i++) {
             long first = ranges.get(i).lastIndex() + 1;

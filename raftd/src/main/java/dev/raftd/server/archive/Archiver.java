@@ -299,7 +299,8 @@ public final class Archiver {
     }
 
     private @Nullable String problem(@Nullable ChunkWriter current) {
-        return Stream.of(writing, snapshotting, deleting, merging, marking, listing).map(TaskFailure::message).filter(Objects::nonNull).findFirst()
+        return Stream.of(writing, snapshotting, deleting, merging, marking, listing).map(TaskFailure::message).filter(Objects::nonNull)
+                .findFirst()
                 .orElse(current == null ? null : current.claim().proof().tree().ownerFault());
     }
 }

@@ -130,7 +130,8 @@ record TimelineRules(long clusterId, Ancestry ancestry) {
         StorePoint end = new StorePoint(own.reachedIndex(), own.last().revision());
         StorePoint shared = verdict.branch == null ? verdict.shared.min(end) : verdict.shared;
         // an earlier leader has found the rollback while its log still showed it
-        StorePoint recorded = successors.stream().filter(child -> child.parent() == home.id() && child.cause() == BranchCause.ROLLBACK).map(ArchivedTimeline::branch)
+        StorePoint recorded = successors.stream().filter(child -> child.parent() == home.id() && child.cause() == BranchCause.ROLLBACK)
+                .map(ArchivedTimeline::branch)
                 .findFirst().orElse(null);
         List<LostChanges> losses = new ArrayList<>();
         if (verdict.branch == BranchCause.ROLLBACK) {

@@ -206,7 +206,8 @@ final class BackupRules {
             TimelineTree tree = TimelineTree.find(files);
             for (ArchivedTimeline each : tree == null ? List.<ArchivedTimeline>of() : tree.timelines()) {
                 if (each.id() == timeline) {
-                    return ArchiveCatalog.read(each.filesIn(files)).gaps().stream().anyMatch(gap -> !acceptedGaps.contains(gap.firstIndex()));
+                    return ArchiveCatalog.read(each.filesIn(files)).gaps().stream()
+                            .anyMatch(gap -> !acceptedGaps.contains(gap.firstIndex()));
                 }
             }
             return true;

@@ -271,7 +271,8 @@ public final class BackupSimulation {
             world.coverage.hit("alarm after a rollback");
         }
         if (last != null && !last.isInherited() && rules.hasOtherWrites(superseding, promised)) {
-            check(leaders().allMatch(leader -> leader.backup().source().ancestry().losses().stream().anyMatch(loss -> loss.timeline() == superseding)),
+            check(leaders().allMatch(
+                    leader -> leader.backup().source().ancestry().losses().stream().anyMatch(loss -> loss.timeline() == superseding)),
                     "ALARM", "no alarm names the timeline that was written last");
         }
     }

@@ -1,5 +1,6 @@
 package dev.raftd.server.archive;
 
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.BackupStatus;
