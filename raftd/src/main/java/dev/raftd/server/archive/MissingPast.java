@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Rejects a target that lacks the cluster's timeline, and records what an operator accepts as missing. The record is a file in that target,
-/// so every leader finds it, and it applies to no other target.
+/// Rejects a target that lacks the cluster's timeline, and records what an operator accepts as missing. The record is a file in that
+/// target, so every leader finds it, and it applies to no other target.
 public record MissingPast(ArchiveTarget target, ArchiveSource source) {
     /// Reads the timelines, and returns null for an empty target in which an archive may begin. Call it after a linearizable read.
     ///

@@ -49,10 +49,10 @@ class RepairMutantTest {
             Map.entry("foundsBesideAnUnreadableArchive", new Expected("NO_FOUNDING", 5)),
             Map.entry("forgetsTheAlarmAtAnElection", new Expected("ALARM", 2)),
             Map.entry("refusesItsArchiveAfterARestore", new Expected("BACKUP_RESUMES", 1)),
-            Map.entry("prefersTheSurvivor", new Expected("ADVICE", 1)),
+            Map.entry("prefersTheSurvivor", new Expected("ADVICE", 6)),
             Map.entry("trustsTheClusterId", new Expected("OWN_HISTORY", 2)),
-            Map.entry("startsAnArchiveBelowTheMountPoint", new Expected("NOT_OK", 1)),
-            Map.entry("callsAGapHealthy", new Expected("NOT_OK", 1)),
+            Map.entry("startsAnArchiveBelowTheMountPoint", new Expected("NOT_OK", 4)),
+            Map.entry("callsAGapHealthy", new Expected("NOT_OK", 5)),
             Map.entry("overlooksASibling", new Expected("ALARM", 1)));
 
     private static final Map<String, Expected> EXPECTED_OF_COPY = Map.ofEntries(
