@@ -112,6 +112,27 @@ final class S3BackupIT {
     }
 
     @Test
+    void newPrefixStaysEmptyUntilItIsAccepted() throws Exception {
+        Map<String, String> variables = new HashMap<>(variables());
+        variables.put("AWS_ENDPOINT_URL_S3", s3.url);
+        variables.put("RAFTD_BACKUP_TO", "s3://" + S3Server.BUCKET + "/former");
+        try (Member member = Member.alone(dir, variables, "--request-timeout", "60s")) {
+            start(member);
+            put(member, "a");
+            awaitBackup(member, backup -> backup.revision() == 2);
+            assertThat(member.stop()).isZero();
+            variables.put("RAFTD_BACKUP_TO", "s3://" + S3Server.BUCKET + "/new");
+            try (Member moved = member.withCommand(command -> command, variables)) {
+                start(moved);
+                awaitBackup(moved, backup -> backup.problem() != null && backup.problem().contains("lacks timeline"));
+                assertThat(moved.get(Paths.BACKUP_VERIFY).body()).contains("lacks timeline");
+                assertThat(Dist.run("raftctl", "-e", moved.clientUrl, "--timeout", "2m", "backup", "accept").out()).startsWith("accepted");
+                awaitBackup(moved, backup -> backup.revision() == 2 && backup.problem() == null);
+            }
+        }
+    }
+
+    @Test
     void memberOutlastsOutagesAndItsArchiveRestoresARevision() throws Exception {
         String archive = "s3://" + S3Server.BUCKET + "/outages";
         Path keys = writeKeys("outdated-secret");

@@ -1,5 +1,6 @@
 package dev.raftd.server.archive;
 
+import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 import dev.raftd.Invariant;
@@ -79,11 +80,12 @@ final class ChunkWriter {
 
     /// False if an older copy has replaced the archive. A new writer then fills it from the log.
     boolean findsLastMark() throws IOException {
-        try {
-            if (lastMark != null) {
-                target.read(lastMark.name()).close();
-            }
+        if (lastMark == null) {
             return true;
+        }
+        try (InputStream in = target.read(lastMark.name())) {
+            // reading to the end keeps a connection to S3 reusable
+            return in.read() < 0;
         } catch (NoSuchFileException e) {
             return false;
         }

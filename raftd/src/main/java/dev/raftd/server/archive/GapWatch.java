@@ -7,11 +7,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The gaps in a leader's timeline. Thread-safe, but only one thread may call [#check].
 final class GapWatch {
+    /// A larger timeline skips checks, so that their average cost does not grow with the retention period.
+    private static final int FILES_PER_CHECK = 1_000;
+
     private final ArchiveClaim claim;
     private final List<ArchiveGap> gaps;
     private volatile List<String> accepted = List.of();
     /// The oldest entry that could be restored at the last check; -1 if there was none.
     private volatile long oldestIndex = -1;
+    private long checksToSkip;
 
     GapWatch(ArchiveClaim claim, List<ArchiveGap> recorded) {
         this.claim = claim;
@@ -45,7 +49,12 @@ final class GapWatch {
     /// @param archivedIndex the end of the chunks before the call
     /// @param cutoffMillis  the start of the retention period
     void check(long archivedIndex, long cutoffMillis) throws IOException {
+        if (checksToSkip > 0) {
+            checksToSkip--;
+            return;
+        }
         ArchiveCatalog catalog = ArchiveCatalog.read(claim.files());
+        checksToSkip = catalog.files() / FILES_PER_CHECK;
         if (!catalog.gaps().isEmpty()) {
             accepted = MissingPast.accepted(claim.files());
         }
