@@ -27,6 +27,7 @@ final class DisasterCluster implements AutoCloseable {
     }
 
     final Path archive;
+    private final boolean hasArchive;
     final Map<String, String> acknowledged = new TreeMap<>();
     private final Path dir;
     private final List<Integer> ports = Dist.freePorts(6);
@@ -34,13 +35,19 @@ final class DisasterCluster implements AutoCloseable {
     private int writes;
 
     DisasterCluster(Path parent, Launcher launcher, boolean hasSelfRepair) throws IOException {
+        this(parent, launcher, hasSelfRepair, true);
+    }
+
+    DisasterCluster(Path parent, Launcher launcher, boolean hasSelfRepair, boolean hasArchive) throws IOException {
+        this.hasArchive = hasArchive;
         // the printed commands must quote this name
         dir = Files.createDirectory(parent.resolve("bad day's $data"));
         archive = dir.resolve("archive");
         for (int n : ALL) {
             List<String> command = command(launcher, n);
-            command.addAll(List.of("--data-dir", data(n).toString(), "--backup-to", archive.toString(), "--self-repair=" + hasSelfRepair,
+            command.addAll(List.of("--data-dir", data(n).toString(),  "--self-repair=" + hasSelfRepair,
                     "--self-repair-limit=20"));
+            command.addAll(hasArchive ? List.of("--backup-to", archive.toString()) : List.of());
             members.add(new Member(n, url(n + 3), dir.resolve(n + ".log"), command, Map.of()));
         }
     }
@@ -189,7 +196,9 @@ final class DisasterCluster implements AutoCloseable {
         start(ALL);
         assertComplete();
         write(1, 1);
-        awaitArchived();
+        if (hasArchive) {
+ awaitArchived();
+}
     }
 
     /// Runs lines that must succeed, and returns their output.

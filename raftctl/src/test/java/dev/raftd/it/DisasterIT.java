@@ -348,6 +348,6 @@ class DisasterIT {
         cluster.lose(2, 3);
         Files.createFile(cluster.data(1).resolve("wal/state-differs"));
         cluster.start(ALL);
-        cluster.carryOut(cluster.awaitWhy(1, ALL_LOST));
+        cluster.carryOut(cluster.awaitWhy(1, "recovery  the newest writes may be on member 1, so combine"));
     }
 }

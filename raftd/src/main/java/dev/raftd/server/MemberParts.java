@@ -176,7 +176,7 @@ final class MemberParts {
         routes.addAll(ArchiveEndpoint.routes(gate, archive, times));
         routes.add(
                 RecoveryEndpoint.route(() -> advisor.advice(peerView(replica), archiver == null ? List.of() : archiver.status().lost(),
-                        replica.view().store())));
+                        replica.view().store(), transport().links())));
         ClientServer clients = ClientPort.create(http, gate, etcd.methods(), etcd.jsonPaths(), routes, registry);
         transport().serve(clients);
 

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.command;
 
+import java.util.stream.Stream;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.raftd.api.BackupStatus;
@@ -64,7 +65,12 @@ record WhyReport(@JsonUnwrapped Diagnosis diagnosis, @JsonInclude(JsonInclude.In
         }
         boolean lacksQuorum = codes.contains(CauseCode.QUORUM_LOST) || codes.contains(CauseCode.ISOLATED);
         return evidence.evidence().isEmpty() || codes.contains(CauseCode.MAJORITY_LOST)
-                || (lacksQuorum && (!backups.isEmpty() || codes.contains(CauseCode.LOST_DATA)));
+                || (lacksQuorum && (!backups.isEmpty() || codes.contains(CauseCode.LOST_DATA) || hasDamage(evidence)));
+    }
+
+    private static boolean hasDamage(ClusterEvidence evidence) {
+        return evidence.evidence().stream().flatMap(member -> member.links().stream()).flatMap(link -> Stream.ofNullable(link.exit()))
+                .anyMatch(exit -> exit.code().equals("corrupt"));
     }
 
     void print(LineOutput out) {

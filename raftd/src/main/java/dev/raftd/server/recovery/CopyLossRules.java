@@ -61,8 +61,8 @@ public record CopyLossRules(DisasterRules rules, @Nullable OwnStore own) {
         } else if (rules.archive() instanceof ArchiveFinding.Unknown) {
             return "its archive cannot be compared with its source";
         }
-        return own == null && rules.script().seats().stream().anyMatch(seat -> seat.site().log() != null)
-                ? "only its running members know whether it was switched or promoted"
+        return own == null && rules.script().seats().stream().anyMatch(Seat::hasData)
+                ? "only its remaining data shows whether it was switched or promoted"
                 : null;
     }
 

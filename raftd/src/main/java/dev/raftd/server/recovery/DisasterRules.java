@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param location null if the member has no `--backup-to`
 public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullable String location, ArchiveFinding archive) {
     private static final String AGAIN = "and run 'raftctl why' again";
-    private static final Comparator<LogEnd> UP_TO_DATE = Comparator.comparingLong(LogEnd::term).thenComparingLong(LogEnd::index);
+    
 
     public RecoveryAdvice advice() {
         return advice(List.of());
@@ -34,6 +34,9 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
         }
         if (hasQuorum()) {
             return withQuorum(lost);
+        }
+        if (!seats(Seat::hasUnreadData).isEmpty()) {
+            return withUnreadData();
         }
         Seat survivor = survivor();
         return survivor == null ? withoutSurvivor() : withSurvivor(survivor);
@@ -64,7 +67,25 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
                     + "'raftctl backup clear-alarm'", List.of(), notAdvised("To restore the timeline anyway:", restore));
         }
         return new RecoveryAdvice("archive", "to get the lost writes back, restore timeline " + last.timeline()
-                + "; the cluster then lacks the writes since the rollback, which stay in their own timeline", List.of(), restore);
+                + "; the cluster then lacks the writes that only it has, which stay in their own timeline", List.of(), restore);
+    }
+
+    /// Only `raftd recover assemble` can tell how far such data reaches, so it also compares the archive.
+    private RecoveryAdvice withUnreadData() {
+        String unread = seats(Seat::hasUnreadData).stream().map(Seat::label).collect(Collectors.joining(" and "));
+        List<String> assemble = script.fromDirectories(location);
+        if (location != null && !(archive instanceof ArchiveFinding.Present)) {
+            return undecided("the data of " + unread + " cannot be compared with the archive; make this cluster's archive readable, " + AGAIN,
+                    notAdvised("To use only the directories, and lose the writes that only the archive has:", script.fromDirectories(null)));
+        }
+        if (survivor() == null && !seats(Seat::isSilent).isEmpty()) {
+            return undecided(startAll(), notAdvised("If that data is permanently lost:", assemble));
+        }
+        return decided("directories", "the newest writes may be on " + unread + ", so combine all remaining data", assemble);
+    }
+
+    private String startAll() {
+        return "the newest data may be on " + silent() + "; start all members, on empty volumes if theirs are lost, " + AGAIN;
     }
 
     private RecoveryAdvice withSurvivor(Seat survivor) {
@@ -101,16 +122,11 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
         List<String> restore = comparison != null && isRestorable
                 ? script.fromArchive(comparison.location(), comparison.restoreOptions())
                 : List.of();
-        if (!seats(Seat::isAssumed).isEmpty()) {
+        if (!seats(Seat::isSilent).isEmpty()) {
             return withSilentMembers(restore);
         }
         List<String> lines = new ArrayList<>(restore);
-        if (seats(Seat::hasData).isEmpty()) {
-            lines.addAll(notAdvised("To give up the data and start an empty cluster instead, while the members wait:",
-                    script.startEmpty()));
-        } else {
-            lines.addAll(0, inspections("To see first what the remaining directories hold:", Seat::hasData));
-        }
+        lines.addAll(notAdvised("To give up the data and start an empty cluster instead, while the members wait:", script.startEmpty()));
         if (isRestorable) {
             return decided("archive", "no member has usable data, so restore the archive", lines);
         }
@@ -121,12 +137,11 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
 
     /// @param restore empty if the archive cannot be restored
     private RecoveryAdvice withSilentMembers(List<String> restore) {
-        List<String> lines = new ArrayList<>(inspections("If a member has data but cannot start, compare that data:", Seat::isAssumed));
+        List<String> lines = new ArrayList<>(inspections("If a member has data but cannot start, compare that data:", Seat::isSilent));
         if (!restore.isEmpty()) {
             lines.addAll(notAdvised("If the archive is newer, or that data is permanently lost:", restore));
         }
-        return undecided("the newest data may be on " + silent() + "; start all members, on empty volumes if theirs are lost, " + AGAIN,
-                lines);
+        return undecided(startAll(), lines);
     }
 
     private Stream<String> restoreIfOwn(ArchiveFinding.Present timeline) {
@@ -149,7 +164,7 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
     }
 
     String condition() {
-        return seats(Seat::isAssumed).isEmpty() ? "" : "only if the data of " + silent() + " is permanently lost: ";
+        return seats(Seat::isSilent).isEmpty() ? "" : "only if the data of " + silent() + " is permanently lost: ";
     }
 
     private RecoveryAdvice undecided(String sentence, List<String> lines) {
@@ -166,7 +181,7 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
         if (log != null) {
             return "its log ends at " + ArchiveComparison.entry(log.index(), log.term());
         }
-        return seat.isAssumed() ? "it did not report its data" : "its data directory is " + seat.site().condition();
+        return seat.isSilent() ? "it did not report its data; if that is damaged but not gone, use 'raftd recover assemble'" : "its data directory is " + seat.site().condition();
     }
 
     private @Nullable ArchiveComparison comparison() {
@@ -175,7 +190,7 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
     }
 
     private @Nullable Seat survivor() {
-        return seats(seat -> seat.site().log() != null).stream().max(Comparator.comparing(DisasterRules::log, UP_TO_DATE)).orElse(null);
+        return seats(seat -> seat.site().log() != null).stream().max(Comparator.comparing(DisasterRules::log, LogEnd.UP_TO_DATE)).orElse(null);
     }
 
     private static LogEnd log(Seat running) {
@@ -183,7 +198,7 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
     }
 
     private String silent() {
-        return seats(Seat::isAssumed).stream().map(Seat::label).collect(Collectors.joining(" and "));
+        return seats(Seat::isSilent).stream().map(Seat::label).collect(Collectors.joining(" and "));
     }
 
     private List<Seat> seats(Predicate<Seat> condition) {

@@ -1,5 +1,6 @@
 package dev.raftd.server.recovery;
 
+import java.util.Comparator;
 import dev.raftd.api.QuotedText;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,13 +18,44 @@ public record RestoreScript(MemberLaunch launch, List<Seat> seats) {
     ///
     /// @param options further options of `raftd restore`, which must select the same moment on all members
     public List<String> fromArchive(String location, List<String> options) {
+        List<String> lines = stopWithKeys();
+        for (Seat seat : seats) {
+            lines.addAll(prepare(seat));
+            lines.add(command(List.of(List.of("raftd", "restore", location), options, identity(seat), members(), s3(seat))));
+        }
+        lines.addAll(List.of(SAME_ID, START));
+        return lines;
+    }
+
+    private List<String> stopWithKeys() {
         List<String> lines = new ArrayList<>(List.of(STOP));
         if (launch.s3().needsKeys()) {
             lines.add("# Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to the members' keys.");
         }
+        return lines;
+    }
+
+    /// Combines all remaining directories on one machine, and restores the result. The file lies in a directory that the script has just
+    /// set aside, so that a failed step cannot leave the file of an earlier recovery in its place.
+    List<String> fromDirectories(@Nullable String location) {
+        List<Seat> sources = seats.stream().filter(Seat::hasData).toList();
+        Seat host = sources.stream().min(Comparator.comparing(Seat::isAssumed).thenComparing(Seat::hasUnreadData)).orElseThrow();
+        String kept = host.site().nextCopy();
+        String file = kept + "/assembled.snap";
+        boolean arePathsDistinct = sources.stream().map(seat -> seat.site().dataDir()).distinct().count() == sources.size();
+        List<String> assemble = new ArrayList<>(List.of("raftd", "recover", "assemble", "--to", file, kept));
+        List<String> lines = stopWithKeys();
+        lines.addAll(prepare(host));
+        for (Seat seat : sources.stream().filter(seat -> !seat.equals(host)).toList()) {
+            assemble.add(arePathsDistinct ? seat.site().dataDir() : kept + "/member-" + seat.site().key());
+            lines.add(comment("Copy " + seat.site().dataDir() + " from " + seat.label() + " to "
+                    + (arePathsDistinct ? "the same path on this machine, unless it is here." : assemble.getLast() + " on this machine.")));
+        }
+        lines.add(command(List.of(assemble, location == null ? List.of("--backup-to=") : List.of("--backup-to", location), s3(host))));
+        lines.add("# Continue only when that has succeeded. Copy the file to the other machines, outside their data, and adapt its path.");
         for (Seat seat : seats) {
-            lines.addAll(prepare(seat));
-            lines.add(command(List.of(List.of("raftd", "restore", location), options, identity(seat), members(), s3(seat))));
+            lines.addAll(seat.equals(host) ? List.of(heading(seat)) : prepare(seat));
+            lines.add(command(List.of(List.of("raftd", "restore", file), identity(seat), members())));
         }
         lines.addAll(List.of(SAME_ID, START));
         return lines;

@@ -1,5 +1,7 @@
 package dev.raftd.server.recovery;
 
+import dev.raftd.api.Evidence;
+import java.util.stream.Stream;
 import dev.raftd.api.Member;
 import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.repair.PeerState;
@@ -76,6 +78,23 @@ public record Seat(String peerUrl, MemberSite site, boolean isAssumed) {
     }
 
     boolean hasData() {
-        return !isAssumed && !site.condition().equals(MemberSite.EMPTY);
+        return isAssumed ? site.condition().equals(MemberSite.DAMAGED) : !site.condition().equals(MemberSite.EMPTY);
+    }
+
+    /// Whether nothing is known about its data.
+    boolean isSilent() {
+        return isAssumed && !hasData();
+    }
+
+    /// Whether it has data whose end is unknown, and which may be the newest.
+    boolean hasUnreadData() {
+        return hasData() && site.log() == null;
+    }
+
+    /// Without self-repair, a damaged member does not answer, but it has reported why it exited.
+    public Seat withExit(List<Evidence.Link> links) {
+        boolean isDamaged = isAssumed && links.stream().filter(link -> link.url().equals(peerUrl))
+                .flatMap(link -> Stream.ofNullable(link.exit())).anyMatch(exit -> exit.code().equals("corrupt"));
+        return isDamaged ? new Seat(peerUrl, site.with(MemberSite.DAMAGED, null), true) : this;
     }
 }

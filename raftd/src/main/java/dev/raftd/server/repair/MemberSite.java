@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param log        null unless the member runs
 public record MemberSite(String key, String dataDir, @Nullable String keysFile, String nextCopy, String condition, @Nullable LogEnd log) {
     public static final String EMPTY = "empty";
+    public static final String DAMAGED = "damaged";
     public static final String OF_LEARNER = "that of a learner";
 
     /// The last entry of a log, whether or not it is known to be committed.

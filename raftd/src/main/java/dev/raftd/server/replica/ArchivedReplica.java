@@ -52,7 +52,7 @@ public record ArchivedReplica(long clusterId, Replica replica, Recovery.Recovere
     /// The site of this member while it runs. A learner cannot help to form a quorum, and a wrong store must not become a new cluster's.
     public MemberSite describe(MemberSite site) {
         if (replica.isWrong() || replica.writer.isAbandoned()) {
-            return site.with("damaged", null);
+            return site.with(MemberSite.DAMAGED, null);
         }
         if (replica.requests().isLearner()) {
             return site.with(MemberSite.OF_LEARNER, null);

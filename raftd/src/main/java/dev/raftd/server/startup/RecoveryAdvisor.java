@@ -1,5 +1,6 @@
 package dev.raftd.server.startup;
 
+import dev.raftd.api.Evidence;
 import dev.raftd.server.recovery.CopyLossRules;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.FollowState;
@@ -89,12 +90,13 @@ public final class RecoveryAdvisor {
 
     /// The advice of a running member.
     public RecoveryAdvice advice(ClusterView running, List<LostRevisions> lost) throws InterruptedException {
-        return advice(running, lost, null);
+        return advice(running, lost, null, List.of());
     }
 
     /// @param store null if it is unknown
-    public RecoveryAdvice advice(ClusterView running, List<LostRevisions> lost, @Nullable StoreState store) throws InterruptedException {
-        return advice(rules(script(running), archive(ARCHIVE_TIMEOUT)), lost, store);
+    public RecoveryAdvice advice(ClusterView running, List<LostRevisions> lost, @Nullable StoreState store, List<Evidence.Link> links) throws InterruptedException {
+        List<Seat> seats = script(running).seats().stream().map(seat -> seat.withExit(links)).toList();
+        return advice(rules(new RestoreScript(config.cluster().launch(), seats), archive(ARCHIVE_TIMEOUT)), lost, store);
     }
 
     RecoveryAdvice advice(RestoreScript script, ArchiveFinding finding) {
