@@ -53,7 +53,7 @@
 {{- end }}
 {{- if $follow.urls }}
 {{- if .Values.restore.from }}
-{{- fail "follow.urls and restore.from exclude each other, because restored data is not a copy; clear one of them" }}
+{{- fail "follow.urls and restore.from exclude each other, because restored data is not a copy; while the source runs, clear restore.from and install a new copy; clear follow.urls only when the source is stopped for good" }}
 {{- end }}
 {{- if and $follow.passwordSecret (not $follow.user) }}
 {{- fail "follow.passwordSecret needs a user; set follow.user" }}

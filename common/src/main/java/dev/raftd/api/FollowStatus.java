@@ -105,6 +105,9 @@ public record FollowStatus(String state, SourceStatus source, boolean leading, l
         return hasLeader ? isUndoing && problem != null : isUndoing || state.equals(SWITCHING);
     }
 
+    /// The start of the warning about an alarm of the source.
+    public static final String SOURCE_ALARM = "the source has the alarm ";
+
     /// Whether the copy has stopped, fails or lags.
     public boolean needsAttention() {
         return problem != null || lagMillis > LAG_MILLIS_MAX;

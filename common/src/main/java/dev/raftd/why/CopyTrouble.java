@@ -47,6 +47,9 @@ record CopyTrouble(ClusterState state) {
         if (isFenced) {
             return diagnosis;
         }
+        if (copying != null && copying.state().equals(FollowStatus.FORWARDING)) {
+            diagnosis = diagnosis.withProblems(sourceAlarms(copying), code -> code.compareTo(CauseCode.ALARM) < 0);
+        }
         List<Cause> minor = new ArrayList<>();
         if (leader != null && copying != null && copying.problem() != null) {
             diagnosis = withOutage(diagnosis, reported(CauseCode.COPY_BEHIND, leader.id(), "copying from the source fails", copying));
@@ -59,6 +62,13 @@ record CopyTrouble(ClusterState state) {
             minor.addAll(followers());
         }
         return withMinor(diagnosis, minor);
+    }
+
+    private static List<Cause> sourceAlarms(FollowStatus follow) {
+        return follow.warnings().stream().filter(warning -> warning.startsWith(FollowStatus.SOURCE_ALARM))
+                .map(warning -> List.of(warning.split(SEPARATOR, 2)))
+                .map(parts -> new Cause(CauseCode.ALARM, 0, RefusedWrites.AT_SOURCE + parts.getFirst(), parts.getLast(), evidence(follow), 0))
+                .toList();
     }
 
     /// Only the leader observes the source.

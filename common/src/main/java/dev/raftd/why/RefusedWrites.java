@@ -11,6 +11,8 @@ import dev.raftd.api.StatusResponse;
 /// earlier steps explain most of these states better, but they ask why an entry waits, and a refused write has no entry.
 @NullMarked
 final class RefusedWrites {
+    static final String AT_SOURCE = "forwarded writes fail: ";
+
     private RefusedWrites() {}
 
     static Diagnosis addTo(Diagnosis diagnosis, ClusterState state) {
@@ -28,7 +30,7 @@ final class RefusedWrites {
     }
 
     static boolean stopsAllWrites(Cause cause) {
-        return cause.code() == CauseCode.ALARM && cause.sentence().startsWith(ErrorCode.CORRUPT_ALARM + ":");
+        return cause.code() == CauseCode.ALARM && Stream.of(ErrorCode.CORRUPT_ALARM + ":", AT_SOURCE).anyMatch(cause.sentence()::startsWith);
     }
 
     private static Stream<Cause> causes(Evidence member) {

@@ -112,7 +112,7 @@ final class S3BackupIT {
     }
 
     @Test
-    void newPrefixStaysEmptyUntilItIsAccepted() throws Exception {
+    void newPrefixGetsAnArchiveButAnEarlierOneMustBeAccepted() throws Exception {
         Map<String, String> variables = new HashMap<>(variables());
         variables.put("AWS_ENDPOINT_URL_S3", s3.url);
         variables.put("RAFTD_BACKUP_TO", "s3://" + S3Server.BUCKET + "/former");
@@ -122,6 +122,12 @@ final class S3BackupIT {
             awaitBackup(member, backup -> backup.revision() == 2);
             assertThat(member.stop()).isZero();
             variables.put("RAFTD_BACKUP_TO", "s3://" + S3Server.BUCKET + "/new");
+            try (Member moved = member.withCommand(command -> command, variables)) {
+                start(moved);
+                awaitBackup(moved, backup -> backup.revision() == 2 && backup.problem() == null);
+                assertThat(moved.stop()).isZero();
+            }
+            variables.put("RAFTD_BACKUP_TO", "s3://" + S3Server.BUCKET + "/former");
             try (Member moved = member.withCommand(command -> command, variables)) {
                 start(moved);
                 awaitBackup(moved, backup -> backup.problem() != null && backup.problem().contains("lacks timeline"));

@@ -58,7 +58,7 @@ final class BackupCommand implements Configured {
         }
     }
 
-    @Command(name = "accept", description = {"Accepts a new or emptied --backup-to, or the gaps in the archive.",
+    @Command(name = "accept", description = {"Accepts an emptied or replaced --backup-to, or the gaps in the archive.",
             "First check that the right volume is mounted. The backup then continues without the missing past. Deletes nothing."})
     private record AcceptArchive(Invocation invocation) implements Callable<Integer> {
         @Override

@@ -21,7 +21,7 @@ public record MissingPast(ArchiveTarget target, ArchiveSource source) {
         TimelineRules rules = rules();
         TimelineTree tree = TimelineTree.find(target);
         long missing = rules.missingTimeline(unlessRemnant(tree), knownTimeline);
-        if (missing == 0 || accepted(target).contains(acceptanceName(rules))) {
+        if (missing == 0 || isAccepted(rules)) {
             return tree;
         }
         if (tree != null && tree.ownerText() != null) {
@@ -40,7 +40,11 @@ public record MissingPast(ArchiveTarget target, ArchiveSource source) {
 
     /// Whether the next leader may write to the target, although it lacks the cluster's timeline.
     public boolean isAccepted() throws IOException {
-        return accepted(target).contains(acceptanceName(rules()));
+        return isAccepted(rules());
+    }
+
+    private boolean isAccepted(TimelineRules rules) throws IOException {
+        return TenureIds.isNewLocation(target.location(), rules.ancestry()) || accepted(target).contains(acceptanceName(rules));
     }
 
     /// Accepts what the target lacks now, and returns a sentence for each part. Call it after a linearizable read.

@@ -52,6 +52,7 @@
 /// 7. A chunk is deleted earlier only after a larger chunk with its entries has been read back.
 /// 8. The status reports the newest state that can be restored, not the last one that was written.
 /// 9. A leader writes nothing to a target that lacks the cluster's last timeline, and reports each gap, until an operator accepts that.
+///    A new `--backup-to` counts as accepted; see `TenureIds`.
 ///
 /// Threads: `archive` writes chunks, and `archive-upkeep` uploads snapshots, merges chunks and deletes old files. The raft loop only notes
 /// times, and never waits for them. Targets are thread-safe, and catalogs are immutable.

@@ -58,7 +58,7 @@ final class SwitchWarnings {
             warnings.add("the source uses TLS, but this member serves its clients without; add --cert-file and --key-file, and use https");
         }
         alarms(facts, copy.follow().attempt())
-                .forEach(alarm -> warnings.add("the source has the alarm " + alarm + ", which is not copied; " + ALARM_NEXT));
+                .forEach(alarm -> warnings.add(FollowStatus.SOURCE_ALARM + alarm + ", which is not copied; " + ALARM_NEXT));
         Optional.ofNullable(facts.versionWarning()).ifPresent(warnings::add);
         if (facts.version().startsWith("3.4.")) {
             warnings.add("etcd 3.4 does not report changes of users and roles; run 'raftctl follow verify' to copy them, "

@@ -39,7 +39,7 @@ public record Ancestry(List<Tenure> tenures, List<LostChanges> losses, long arch
 
     /// The right of one term's leader to append the entries up to the end of that term to a timeline.
     ///
-    /// @param id          random; 0 if the store was instead replayed from the timeline, up to `end`
+    /// @param id          unique; 0 if the store was instead replayed from the timeline, up to `end`
     /// @param end         the last entry of the term in this store's history; unbounded while the term lasts
     /// @param isInherited whether it belongs to a former cluster, from which this one was restored or recovered
     public record Tenure(long timeline, long id, long term, StorePoint end, boolean isInherited) {}

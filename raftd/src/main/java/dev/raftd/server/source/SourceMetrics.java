@@ -57,7 +57,8 @@ final class SourceMetrics {
                 uncountedStreams -= labels.contains("_stream\"") ? value : 0;
             }
             case "grpc_server_handled_total" -> addStreams(labels, -value);
-            case "etcd_server_quota_backend_bytes" -> quotaBytes = value;
+            // in a raftd, etcd's metric also reflects the index limit
+            case "etcd_server_quota_backend_bytes", "raftd_store_quota_bytes" -> quotaBytes = Math.max(quotaBytes, value);
             default -> {}
         }
     }
