@@ -240,6 +240,7 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} snapshot copy" ];    then _picocli_raftctl_snapshot; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup list" ];    then _picocli_raftctl_backup; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup verify" ];    then _picocli_raftctl_backup; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup accept" ];    then _picocli_raftctl_backup; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup clear-alarm" ];    then _picocli_raftctl_backup; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} follow status" ];    then _picocli_raftctl_follow; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} follow verify" ];    then _picocli_raftctl_follow; return $?; fi
@@ -339,29 +340,31 @@ function _complete_raftctl() {
   local cmds83=(snapshot copy)
   local cmds84=(backup list)
   local cmds85=(backup verify)
-  local cmds86=(backup clear-alarm)
-  local cmds87=(follow status)
-  local cmds88=(follow verify)
-  local cmds89=(follow forward)
-  local cmds90=(follow switch)
-  local cmds91=(follow finish)
-  local cmds92=(follow promote)
-  local cmds93=(bench put)
-  local cmds94=(bench get)
-  local cmds95=(lab run)
-  local cmds96=(lab learn)
+  local cmds86=(backup accept)
+  local cmds87=(backup clear-alarm)
+  local cmds88=(follow status)
+  local cmds89=(follow verify)
+  local cmds90=(follow forward)
+  local cmds91=(follow switch)
+  local cmds92=(follow finish)
+  local cmds93=(follow promote)
+  local cmds94=(bench put)
+  local cmds95=(bench get)
+  local cmds96=(lab run)
+  local cmds97=(lab learn)
 
-  if CompWordsContainsArray "${cmds96[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
-  if CompWordsContainsArray "${cmds95[@]}"; then _picocli_raftctl_lab_run; return $?; fi
-  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_raftctl_bench_get; return $?; fi
-  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_raftctl_bench_put; return $?; fi
-  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_raftctl_follow_promote; return $?; fi
-  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_raftctl_follow_finish; return $?; fi
-  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_raftctl_follow_switch; return $?; fi
-  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_raftctl_follow_forward; return $?; fi
-  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_raftctl_follow_verify; return $?; fi
-  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_raftctl_follow_status; return $?; fi
-  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_raftctl_backup_clearalarm; return $?; fi
+  if CompWordsContainsArray "${cmds97[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
+  if CompWordsContainsArray "${cmds96[@]}"; then _picocli_raftctl_lab_run; return $?; fi
+  if CompWordsContainsArray "${cmds95[@]}"; then _picocli_raftctl_bench_get; return $?; fi
+  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_raftctl_bench_put; return $?; fi
+  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_raftctl_follow_promote; return $?; fi
+  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_raftctl_follow_finish; return $?; fi
+  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_raftctl_follow_switch; return $?; fi
+  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_raftctl_follow_forward; return $?; fi
+  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_raftctl_follow_verify; return $?; fi
+  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_raftctl_follow_status; return $?; fi
+  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_raftctl_backup_clearalarm; return $?; fi
+  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_raftctl_backup_accept; return $?; fi
   if CompWordsContainsArray "${cmds85[@]}"; then _picocli_raftctl_backup_verify; return $?; fi
   if CompWordsContainsArray "${cmds84[@]}"; then _picocli_raftctl_backup_list; return $?; fi
   if CompWordsContainsArray "${cmds83[@]}"; then _picocli_raftctl_snapshot_copy; return $?; fi
@@ -2589,7 +2592,7 @@ function _picocli_raftctl_backup() {
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
-  local commands="list verify clear-alarm"
+  local commands="list verify accept clear-alarm"
   local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
@@ -5610,6 +5613,63 @@ function _picocli_raftctl_backup_list() {
 
 # Generates completions for the options and subcommands of the `verify` subcommand.
 function _picocli_raftctl_backup_verify() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `accept` subcommand.
+function _picocli_raftctl_backup_accept() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}

@@ -169,6 +169,7 @@ function _complete_raftd() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log dump" ];    then _picocli_raftd_log; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log ls" ];    then _picocli_raftd_log; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log verify" ];    then _picocli_raftd_log; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover assemble" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover apply" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover copies" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover delete-copy" ];    then _picocli_raftd_recover; return $?; fi
@@ -196,27 +197,29 @@ function _complete_raftd() {
   local cmds12=(log dump)
   local cmds13=(log ls)
   local cmds14=(log verify)
-  local cmds15=(recover apply)
-  local cmds16=(recover copies)
-  local cmds17=(recover delete-copy)
-  local cmds18=(recover inspect)
-  local cmds19=(recover move)
-  local cmds20=(recover set-aside)
-  local cmds21=(recover start-empty)
-  local cmds22=(backup export)
-  local cmds23=(backup list)
-  local cmds24=(backup verify)
+  local cmds15=(recover assemble)
+  local cmds16=(recover apply)
+  local cmds17=(recover copies)
+  local cmds18=(recover delete-copy)
+  local cmds19=(recover inspect)
+  local cmds20=(recover move)
+  local cmds21=(recover set-aside)
+  local cmds22=(recover start-empty)
+  local cmds23=(backup export)
+  local cmds24=(backup list)
+  local cmds25=(backup verify)
 
-  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftd_backup_verify; return $?; fi
-  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftd_backup_list; return $?; fi
-  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftd_backup_export; return $?; fi
-  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftd_recover_startempty; return $?; fi
-  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftd_recover_setaside; return $?; fi
-  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftd_recover_move; return $?; fi
-  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftd_recover_inspect; return $?; fi
-  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftd_recover_deletecopy; return $?; fi
-  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftd_recover_copies; return $?; fi
-  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftd_recover_apply; return $?; fi
+  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_raftd_backup_verify; return $?; fi
+  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftd_backup_list; return $?; fi
+  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftd_backup_export; return $?; fi
+  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftd_recover_startempty; return $?; fi
+  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftd_recover_setaside; return $?; fi
+  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftd_recover_move; return $?; fi
+  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftd_recover_inspect; return $?; fi
+  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftd_recover_deletecopy; return $?; fi
+  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftd_recover_copies; return $?; fi
+  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftd_recover_apply; return $?; fi
+  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftd_recover_assemble; return $?; fi
   if CompWordsContainsArray "${cmds14[@]}"; then _picocli_raftd_log_verify; return $?; fi
   if CompWordsContainsArray "${cmds13[@]}"; then _picocli_raftd_log_ls; return $?; fi
   if CompWordsContainsArray "${cmds12[@]}"; then _picocli_raftd_log_dump; return $?; fi
@@ -1022,7 +1025,7 @@ function _picocli_raftd_recover() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="apply copies delete-copy inspect move set-aside start-empty"
+  local commands="assemble apply copies delete-copy inspect move set-aside start-empty"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -2076,6 +2079,63 @@ function _picocli_raftd_log_verify() {
   fi
 }
 
+# Generates completions for the options and subcommands of the `assemble` subcommand.
+function _picocli_raftd_recover_assemble() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--i-accept-losing-writes' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--to' '--backup-to' '--config-file' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--to')
+      return
+      ;;
+    '--backup-to')
+      return
+      ;;
+    '--config-file')
+      return
+      ;;
+    '--backup-s3-endpoint')
+      return
+      ;;
+    '--backup-s3-region')
+      return
+      ;;
+    '--backup-s3-access-key')
+      return
+      ;;
+    '--backup-s3-secret-key')
+      return
+      ;;
+    '--backup-s3-credentials-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--backup-s3-ca-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
 # Generates completions for the options and subcommands of the `apply` subcommand.
 function _picocli_raftd_recover_apply() {
   # Get completion data
@@ -2287,10 +2347,19 @@ function _picocli_raftd_recover_move() {
 function _picocli_raftd_recover_setaside() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
   local flag_opts="'-h' '--help' '-V' '--version'"
-  local arg_opts=""
+  local arg_opts="'--for-restore'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--for-restore')
+      return
+      ;;
+  esac
 
   if [[ "${curr_word}" == -* ]]; then
     COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )

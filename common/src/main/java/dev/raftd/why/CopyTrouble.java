@@ -67,7 +67,8 @@ record CopyTrouble(ClusterState state) {
     private static List<Cause> sourceAlarms(FollowStatus follow) {
         return follow.warnings().stream().filter(warning -> warning.startsWith(FollowStatus.SOURCE_ALARM))
                 .map(warning -> List.of(warning.split(SEPARATOR, 2)))
-                .map(parts -> new Cause(CauseCode.ALARM, 0, RefusedWrites.AT_SOURCE + parts.getFirst(), parts.getLast(), evidence(follow), 0))
+                .map(parts -> new Cause(CauseCode.ALARM, 0, RefusedWrites.AT_SOURCE + parts.getFirst(), parts.getLast(), evidence(follow),
+                        0))
                 .toList();
     }
 

@@ -30,7 +30,8 @@ final class RefusedWrites {
     }
 
     static boolean stopsAllWrites(Cause cause) {
-        return cause.code() == CauseCode.ALARM && Stream.of(ErrorCode.CORRUPT_ALARM + ":", AT_SOURCE).anyMatch(cause.sentence()::startsWith);
+        return cause.code() == CauseCode.ALARM
+                && Stream.of(ErrorCode.CORRUPT_ALARM + ":", AT_SOURCE).anyMatch(cause.sentence()::startsWith);
     }
 
     private static Stream<Cause> causes(Evidence member) {

@@ -136,4 +136,14 @@ class CopyTroubleTest extends ThreeMembers {
         all(FollowStatus.PROMOTED, null);
         assertThat(newest().first().next()).startsWith("delete keys");
     }
+
+    @Test
+    void anAlarmOfTheSourceIsAnOutageOnlyWhileWritesAreForwarded() {
+        for (String state : List.of(FollowStatus.STANDBY, FollowStatus.FORWARDING)) {
+            all(state, null);
+            one.follow = new FollowStatus(state, one.follow.source(), true, 7, 0, 0, null, false, null,
+                    List.of(FollowStatus.SOURCE_ALARM + "NOSPACE; resolve it there"));
+            assertThat(severity()).isEqualTo(state.equals(FollowStatus.STANDBY) ? HealthCheck.Severity.OK : HealthCheck.Severity.CRITICAL);
+        }
+    }
 }

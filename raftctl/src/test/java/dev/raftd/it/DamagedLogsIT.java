@@ -64,7 +64,8 @@ class DamagedLogsIT {
 
     private Dist.Result recover(String... arguments) throws Exception {
         Stream<String> directories = IntStream.of(3, 2, 1).mapToObj(n -> cluster.data(n).toString());
-        return Dist.run("raftd", Stream.of(Stream.of("recover"), Stream.of(arguments), directories).flatMap(words -> words).toArray(String[]::new));
+        return Dist.run("raftd",
+                Stream.of(Stream.of("recover"), Stream.of(arguments), directories).flatMap(words -> words).toArray(String[]::new));
     }
 
     @Test
@@ -107,7 +108,11 @@ class DamagedLogsIT {
         assertThat(DisasterCluster.sh(checksums)).isEqualTo(before);
         IntStream.rangeClosed(21, 30).forEach(write -> cluster.acknowledged.remove("key-" + write));
         cluster.start(ALL);
-        cluster.carryOut(cluster.awaitWhy(1, ALL_DAMAGED).replace("assemble --to", "assemble --i-accept-losing-writes --to"));
+        String why = cluster.awaitWhy(1, ALL_DAMAGED);
+        cluster.close();
+        // a pasted script continues after the refusal
+        var _ = DisasterCluster.sh(List.of("set +e", String.join("\n", DisasterCluster.script(why)), "true"));
+        cluster.carryOut(why.replace("assemble --to", "assemble --i-accept-losing-writes --to"));
     }
 
     @Test
@@ -126,5 +131,17 @@ class DamagedLogsIT {
         }
         cluster.start(ALL);
         cluster.carryOut(cluster.awaitWhy(1, ALL_DAMAGED));
+    }
+
+    @Test
+    void aDirectoryOfAnEarlierClusterWithTheSameIdIsRefused() throws Exception {
+        found(Launcher.START, false, false);
+        Path earlier = cluster.copyVolumes().resolve("data-1");
+        cluster.lose(ALL);
+        cluster.acknowledged.clear();
+        cluster.start(ALL);
+        cluster.assertComplete();
+        cluster.close();
+        assertThat(recover("assemble", "--to", dir.resolve("file").toString(), earlier.toString()).err()).contains("another cluster");
     }
 }

@@ -45,7 +45,7 @@ final class DisasterCluster implements AutoCloseable {
         archive = dir.resolve("archive");
         for (int n : ALL) {
             List<String> command = command(launcher, n);
-            command.addAll(List.of("--data-dir", data(n).toString(),  "--self-repair=" + hasSelfRepair,
+            command.addAll(List.of("--data-dir", data(n).toString(), "--self-repair=" + hasSelfRepair,
                     "--self-repair-limit=20"));
             command.addAll(hasArchive ? List.of("--backup-to", archive.toString()) : List.of());
             members.add(new Member(n, url(n + 3), dir.resolve(n + ".log"), command, Map.of()));
@@ -197,8 +197,8 @@ final class DisasterCluster implements AutoCloseable {
         assertComplete();
         write(1, 1);
         if (hasArchive) {
- awaitArchived();
-}
+            awaitArchived();
+        }
     }
 
     /// Runs lines that must succeed, and returns their output.

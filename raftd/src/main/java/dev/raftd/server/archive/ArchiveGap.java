@@ -25,9 +25,9 @@ public record ArchiveGap(long firstIndex, long lastIndex, boolean isRecorded) {
         return firstIndex == 1;
     }
 
-    /// Omits the last entry, because a gap grows until a snapshot ends it. Only the gap at the start can occur twice.
+    /// Names both ends, so that an acceptance does not cover a gap that has grown.
     String acceptanceName() {
-        return ArchiveNames.ACCEPTED + (isAtStart() ? "/start-" + decimal(lastIndex) : "/gap-" + decimal(firstIndex));
+        return ArchiveNames.ACCEPTED + "/gap-" + decimal(firstIndex) + "-" + decimal(lastIndex);
     }
 
     public String sentence(String location) {

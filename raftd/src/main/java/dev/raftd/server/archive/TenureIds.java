@@ -1,5 +1,8 @@
 package dev.raftd.server.archive;
 
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import dev.raftd.server.kv.Ancestry;
 /// The id of a tenure also shows the `--backup-to` of its leader. That tells a changed setting from an unmounted volume, in the format
 /// that earlier releases read. Their ids are random, and show no location.
 ///
@@ -17,7 +20,8 @@ final class TenureIds {
 
     /// Whether a cluster is known to have written its last backup elsewhere, and none of the recent ones to this location.
     static boolean isNewLocation(String location, Ancestry ancestry) {
-        List<Integer> suffixes = ancestry.tenures().stream().filter(tenure -> !tenure.isInherited()).map(tenure -> (int) tenure.id()).toList();
+        List<Integer> suffixes = ancestry.tenures().stream().filter(tenure -> !tenure.isInherited()).map(tenure -> (int) tenure.id())
+                .toList();
         return !suffixes.isEmpty() && suffixes.getLast() >>> LOCATION_BITS == MARK && !suffixes.contains(suffix(location));
     }
 

@@ -67,7 +67,8 @@ final class TimelineChoice {
             timeline = branch(timeline, branching, tails);
             tail = ArchiveTail.read(timeline.filesIn(target));
         }
-        TimelineCommand.BeginTenure begin = new TimelineCommand.BeginTenure(timeline.id(), TenureIds.of(environment.newId(), target.location()), term,
+        TimelineCommand.BeginTenure begin = new TimelineCommand.BeginTenure(timeline.id(),
+                TenureIds.of(environment.newId(), target.location()), term,
                 tail.restorableMillis() == 0 ? archivedMillis : tail.restorableMillis(), uncommittedLosses);
         if (branching != null) {
             source.commit(begin);

@@ -31,7 +31,7 @@
 /// Only an operator's command creates these empty files, which earlier releases ignore; see `MissingPast`.
 ///
 ///     accepted/tenure-ID                                        the target may lack the timeline of this tenure
-///     accepted/gap-FIRST, accepted/start-LAST                   in a timeline: this gap raises no warning
+///     accepted/gap-FIRST-LAST                                   in a timeline: this gap raises no warning
 ///
 /// Numbers have 16 or more decimal digits, so that names sort by index. A chunk's name starts with its last index, so that a listing can
 /// start at any entry. Ids and hashes are hexadecimal. Times are milliseconds since the epoch. Other files are ignored.

@@ -1,5 +1,10 @@
 package dev.raftd.server.command;
 
+import dev.raftd.server.storage.Identity;
+import dev.raftd.backup.BackupException;
+import java.util.Objects;
+import dev.raftd.server.storage.DataDir;
+import dev.raftd.backup.BackupReader;
 import picocli.CommandLine.Option;
 import dev.raftd.server.settings.MemberDefaults;
 import dev.raftd.server.process.ExitStatus;
@@ -153,6 +158,24 @@ final class AssembleCommand implements Callable<Integer> {
             SnapshotEncoder.encode(view, writer);
         }
         writer.commit();
+    }
+
+    /// Keeps a pasted script from emptying the members after a refused assembly, or for the file of an earlier recovery.
+    static void requireBackupOf(Path dataDir, Path backup) throws RecoveryException {
+        Identity owner = DataDir.identityUnlessDamaged(RealDisk.openReadOnly(dataDir));
+        Disk parent = RealDisk.openReadOnly(Objects.requireNonNullElse(backup.getParent(), backup));
+        String fault;
+        try (DiskFile file = parent.open(String.valueOf(backup.getFileName()), Disk.OpenMode.READ)) {
+            long clusterId = new BackupReader(file::read, file.size()).clusterId();
+            if (owner == null || owner.clusterId() == clusterId) {
+                return;
+            }
+            fault = "belongs to another cluster than " + dataDir;
+        } catch (IOException | BackupException e) {
+            fault = "cannot be read: " + e.getMessage();
+        }
+        throw new RecoveryException(RecoveryFault.REFUSED, "--for-restore: " + backup + " " + fault
+                + "; nothing was moved; unless the member is already restored, run 'raftd recover assemble' first");
     }
 
     private void print(List<String> lines) {

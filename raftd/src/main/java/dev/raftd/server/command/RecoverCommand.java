@@ -209,8 +209,13 @@ final class RecoverCommand {
     @Command(name = "set-aside", mixinStandardHelpOptions = true, description = {
             "Moves the data of a stopped member into the subdirectory set-aside-N, so that a restore or a recovery can use the directory.",
             "The subdirectory is a complete data directory, and only 'raftd recover delete-copy' deletes it."})
-    int setAside(@Parameters(paramLabel = "DIR", description = "Data directory of the member.") String dir) throws Exception {
+    int setAside(@Parameters(paramLabel = "DIR", description = "Data directory of the member.") String dir,
+            @Option(names = "--for-restore", paramLabel = "FILE", description = "Move nothing unless FILE is a backup of this member's cluster.") @Nullable String backup)
+            throws Exception {
         Path path = existingDirectory(dir);
+        if (backup != null) {
+            AssembleCommand.requireBackupOf(path, OptionValues.path("--for-restore", backup));
+        }
         try {
             String copy = KeptCopies.setAside(RealDisk.open(path), name -> RealDisk.exists(Path.of(name)));
             out().println(copy == null ? path + " holds no data" : "moved the data to " + copy);

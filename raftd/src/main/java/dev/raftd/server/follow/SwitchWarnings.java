@@ -1,5 +1,6 @@
 package dev.raftd.server.follow;
 
+import dev.raftd.api.FollowStatus;
 import java.util.Optional;
 import dev.raftd.ByteSizes;
 import dev.raftd.server.kv.FollowState;

@@ -67,9 +67,14 @@ public final class KnownPeers {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
+    /// The same ids as [#directoryIdsIn], by member.
+    public static Map<Long, Long> directoriesIn(byte[] stored) {
+        return decode(stored).entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, peer -> peer.getValue().directoryId()));
+    }
+
     /// The ids of the other members' data directories in a stored table.
     public static Set<Long> directoryIdsIn(byte[] stored) {
-        return decode(stored).values().stream().map(Incarnation::directoryId).collect(Collectors.toUnmodifiableSet());
+        return Set.copyOf(directoriesIn(stored).values());
     }
 
     /// Decides whether to accept a sender's messages. If both sides seem to have lost data, this member reports its own loss, because what

@@ -1,5 +1,6 @@
 package dev.raftd.server.recovery;
 
+import java.util.Map;
 import dev.raftd.server.archive.ArchiveFinding.RestorableEnd;
 import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.archive.ArchiveProbe;
@@ -135,16 +136,16 @@ public record ArchiveComparison(@Nullable LogEnd log, String location, ArchiveFi
             return new ArchiveComparison(null, target.location(), found);
         }
         Disk root = RealDisk.openReadOnly(Path.of(survivor.directory()));
-        MemberSite.LogEnd log = survivor.logEnd(committedOnly, directoryIds(root, survivor.identity().clusterId()));
+        MemberSite.LogEnd log = survivor.logEnd(committedOnly, Set.copyOf(peerDirectories(root, survivor.identity().clusterId()).values()));
         return new ArchiveComparison(log.withPastOf(survivor.committedStore()), target.location(), found);
     }
 
-    static Set<Long> directoryIds(Disk root, long clusterId) {
+    static Map<Long, Long> peerDirectories(Disk root, long clusterId) {
         try {
-            return KnownPeers.directoryIdsIn(DataDir.readPeers(root, clusterId, KnownPeers.BYTES_MAX));
+            return KnownPeers.directoriesIn(DataDir.readPeers(root, clusterId, KnownPeers.BYTES_MAX));
         } catch (IOException | StorageException e) {
             // a recovery does not need this file, and the cluster's id still identifies the archive
-            return Set.of();
+            return Map.of();
         }
     }
 

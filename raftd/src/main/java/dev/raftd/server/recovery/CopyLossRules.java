@@ -58,7 +58,8 @@ public record CopyLossRules(DisasterRules rules, @Nullable OwnStore own) {
             return "this or another copy has fenced its source";
         } else if (isAhead) {
             return "it has had a later revision than its source";
-        } else if (rules.archive() instanceof ArchiveFinding.Unknown) {
+        } else if (rules.archive() instanceof ArchiveFinding.Unknown
+                || (own == null && rules.location() != null && newestRevision() == 0)) {
             return "its archive cannot be compared with its source";
         }
         return own == null && rules.script().seats().stream().anyMatch(Seat::hasData)

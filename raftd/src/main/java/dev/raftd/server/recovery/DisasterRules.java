@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 /// @param location null if the member has no `--backup-to`
 public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullable String location, ArchiveFinding archive) {
     private static final String AGAIN = "and run 'raftctl why' again";
-    
 
     public RecoveryAdvice advice() {
         return advice(List.of());
@@ -74,9 +73,12 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
     private RecoveryAdvice withUnreadData() {
         String unread = seats(Seat::hasUnreadData).stream().map(Seat::label).collect(Collectors.joining(" and "));
         List<String> assemble = script.fromDirectories(location);
-        if (location != null && !(archive instanceof ArchiveFinding.Present)) {
-            return undecided("the data of " + unread + " cannot be compared with the archive; make this cluster's archive readable, " + AGAIN,
-                    notAdvised("To use only the directories, and lose the writes that only the archive has:", script.fromDirectories(null)));
+        ArchiveComparison comparison = comparison();
+        if (comparison != null && comparison.newer() != ArchiveComparison.Newer.LOG && !comparison.continuesLog()) {
+            return undecided("the data of " + unread + " cannot be combined with the archive; "
+                    + ArchiveComparison.next(comparison, "use the commands below"),
+                    notAdvised("To use only the directories, and lose the writes that only the archive has:",
+                            script.fromDirectories(null)));
         }
         if (survivor() == null && !seats(Seat::isSilent).isEmpty()) {
             return undecided(startAll(), notAdvised("If that data is permanently lost:", assemble));
@@ -181,7 +183,9 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
         if (log != null) {
             return "its log ends at " + ArchiveComparison.entry(log.index(), log.term());
         }
-        return seat.isSilent() ? "it did not report its data; if that is damaged but not gone, use 'raftd recover assemble'" : "its data directory is " + seat.site().condition();
+        return seat.isSilent()
+                ? "it did not report its data; if that is damaged but not gone, use 'raftd recover assemble'"
+                : "its data directory is " + seat.site().condition();
     }
 
     private @Nullable ArchiveComparison comparison() {
@@ -190,7 +194,8 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
     }
 
     private @Nullable Seat survivor() {
-        return seats(seat -> seat.site().log() != null).stream().max(Comparator.comparing(DisasterRules::log, LogEnd.UP_TO_DATE)).orElse(null);
+        return seats(seat -> seat.site().log() != null).stream().max(Comparator.comparing(DisasterRules::log, LogEnd.UP_TO_DATE))
+                .orElse(null);
     }
 
     private static LogEnd log(Seat running) {

@@ -1,5 +1,7 @@
 package dev.raftd.server.recovery;
 
+import java.util.HashSet;
+import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 import dev.raftd.raftpb.EntryType;
 import dev.raftd.server.kv.KvStore;
@@ -22,7 +24,6 @@ import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.storage.SourceFile;
 import dev.raftd.server.storage.LogSalvage;
 import java.util.Set;
-import java.util.TreeSet;
 import dev.raftd.server.storage.LogSalvage.ValidSnapshot;
 
 /// Combines the newest valid snapshot and the valid entries of several data directories into the longest log that [LogProof] proves.
@@ -43,7 +44,8 @@ public final class LogAssembly implements AutoCloseable {
     private final List<LogSalvage> directories = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private final Map<LogSlot, StoredEntry> entries = new HashMap<>();
-    private final Set<Long> directoryIds = new TreeSet<>();
+    private final Map<Long, Long> directoryIds = new HashMap<>();
+    private final Set<Long> membersWithLog = new HashSet<>();
     private final LogProof proof = new LogProof();
     private @Nullable ValidSnapshot base;
 
@@ -62,13 +64,20 @@ public final class LogAssembly implements AutoCloseable {
             LogSalvage directory = new LogSalvage(root);
             directories.add(directory);
 
-            if (directory.identity().clusterId() != clusterId()) {
+            Map<Long, Long> known = ArchiveComparison.peerDirectories(root, clusterId());
+            // a cluster that was founded again with the same options has the same ids, but other directories
+            boolean isFoundedAgain = !Collections.disjoint(known.keySet(), directoryIds.keySet())
+                    && Collections.disjoint(known.values(), directoryIds.values());
+            if (directory.identity().clusterId() != clusterId() || isFoundedAgain) {
                 throw new RecoveryException(RecoveryFault.MIXED,
                         root.path("") + " belongs to another cluster than the directories before it; use directories of one cluster");
             }
-            directoryIds.addAll(ArchiveComparison.directoryIds(root, clusterId()));
+            directoryIds.putAll(known);
             int before = entries.size();
-            directory.read(proof.member(directory.receivedIndexes()), this::addEntry);
+            directory.read(proof.member(directory.receivedIndexes()), (entry, segment, offset) -> {
+                membersWithLog.add(directory.identity().memberId());
+                addEntry(entry, segment, offset);
+            });
             notes.add(MemberIds.member(directory.identity().memberId()) + "  " + root.path("") + "  entries added: "
                     + (entries.size() - before));
             ValidSnapshot snapshot = directory.newestSnapshot(note -> notes.add("  note: " + note));
@@ -118,7 +127,7 @@ public final class LogAssembly implements AutoCloseable {
         while (entries.containsKey(new LogSlot(index + 1, log.term(index + 1)))) {
             index++;
         }
-        return new MemberSite.LogEnd(clusterId(), index, log.term(index), directoryIds);
+        return new MemberSite.LogEnd(clusterId(), index, log.term(index), Set.copyOf(directoryIds.values()));
     }
 
     /// Applies the assembled log.
@@ -159,10 +168,9 @@ public final class LogAssembly implements AutoCloseable {
         if (end.index() > log.committed()) {
             lines.add("possibly committed, now treated as committed: indexes " + (log.committed() + 1) + " to " + end.index());
         }
-        List<Long> missing = new ArrayList<>(store.members().keySet());
-        directories.forEach(directory -> missing.remove(Long.valueOf(directory.identity().memberId())));
+        List<Long> missing = store.members().keySet().stream().filter(id -> !membersWithLog.contains(id)).toList();
         if (!missing.isEmpty()) {
-            lines.add("not read: " + MemberIds.members(missing) + ", whose data may be newer");
+            lines.add("unknown: no log of " + MemberIds.members(missing) + " was found; writes that only such logs had are lost");
         }
         return lines;
     }

@@ -35,26 +35,29 @@ public record RestoreScript(MemberLaunch launch, List<Seat> seats) {
         return lines;
     }
 
-    /// Combines all remaining directories on one machine, and restores the result. The file lies in a directory that the script has just
-    /// set aside, so that a failed step cannot leave the file of an earlier recovery in its place.
+    /// Combines all remaining directories on one machine, and restores the result. No data moves unless the file exists, so the
+    /// script can be repeated after a refusal.
     List<String> fromDirectories(@Nullable String location) {
         List<Seat> sources = seats.stream().filter(Seat::hasData).toList();
         Seat host = sources.stream().min(Comparator.comparing(Seat::isAssumed).thenComparing(Seat::hasUnreadData)).orElseThrow();
         String kept = host.site().nextCopy();
-        String file = kept + "/assembled.snap";
+        String file = kept + ".snap";
         boolean arePathsDistinct = sources.stream().map(seat -> seat.site().dataDir()).distinct().count() == sources.size();
-        List<String> assemble = new ArrayList<>(List.of("raftd", "recover", "assemble", "--to", file, kept));
+        List<String> assemble = new ArrayList<>(List.of("raftd", "recover", "assemble", "--to", file, host.site().dataDir()));
         List<String> lines = stopWithKeys();
-        lines.addAll(prepare(host));
+        lines.add(heading(host));
         for (Seat seat : sources.stream().filter(seat -> !seat.equals(host)).toList()) {
-            assemble.add(arePathsDistinct ? seat.site().dataDir() : kept + "/member-" + seat.site().key());
+            assemble.add(arePathsDistinct ? seat.site().dataDir() : kept + "-member-" + seat.site().key());
             lines.add(comment("Copy " + seat.site().dataDir() + " from " + seat.label() + " to "
                     + (arePathsDistinct ? "the same path on this machine, unless it is here." : assemble.getLast() + " on this machine.")));
         }
         lines.add(command(List.of(assemble, location == null ? List.of("--backup-to=") : List.of("--backup-to", location), s3(host))));
-        lines.add("# Continue only when that has succeeded. Copy the file to the other machines, outside their data, and adapt its path.");
+        lines.add("# Copy that file into the other members' data directories, and adapt its path below. Delete it once the cluster works.");
         for (Seat seat : seats) {
-            lines.addAll(seat.equals(host) ? List.of(heading(seat)) : prepare(seat));
+            lines.add(heading(seat));
+            if (seat.hasData()) {
+                lines.add(PrintedCommand.join("raftd", "recover", "set-aside", seat.site().dataDir(), "--for-restore", file));
+            }
             lines.add(command(List.of(List.of("raftd", "restore", file), identity(seat), members())));
         }
         lines.addAll(List.of(SAME_ID, START));

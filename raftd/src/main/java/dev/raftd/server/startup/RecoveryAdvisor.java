@@ -94,7 +94,8 @@ public final class RecoveryAdvisor {
     }
 
     /// @param store null if it is unknown
-    public RecoveryAdvice advice(ClusterView running, List<LostRevisions> lost, @Nullable StoreState store, List<Evidence.Link> links) throws InterruptedException {
+    public RecoveryAdvice advice(ClusterView running, List<LostRevisions> lost, @Nullable StoreState store, List<Evidence.Link> links)
+            throws InterruptedException {
         List<Seat> seats = script(running).seats().stream().map(seat -> seat.withExit(links)).toList();
         return advice(rules(new RestoreScript(config.cluster().launch(), seats), archive(ARCHIVE_TIMEOUT)), lost, store);
     }

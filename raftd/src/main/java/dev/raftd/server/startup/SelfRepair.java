@@ -92,7 +92,8 @@ public final class SelfRepair {
     String condition() {
         return switch (volume) {
             case Volume.Noted(RepairNote note) when note.stage() == NoteStage.REMOVED -> "that of a removed member";
-            case Volume.Noted(RepairNote note) when note.hasData() -> note.stage() == NoteStage.DAMAGED ? MemberSite.DAMAGED : "rolled back";
+            case Volume.Noted(RepairNote note) when note.hasData() ->
+                note.stage() == NoteStage.DAMAGED ? MemberSite.DAMAGED : "rolled back";
             case Volume.Noted _,Volume.Blank _ -> MemberSite.EMPTY;
             case Volume.Intact _ -> "intact";
         };

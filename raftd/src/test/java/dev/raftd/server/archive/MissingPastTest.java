@@ -182,6 +182,7 @@ final class MissingPastTest extends ArchiverFixture {
         assertThat(accept(leader)).hasSize(1);
         assertThat(run(archiver).gap()).isNull();
         assertThat(run(archiverOf(leader.elect())).gap()).isNull();
+        assertThat(MissingPast.accepted(target)).doesNotContain(new ArchiveGap(3, 9, false).acceptanceName());
         assertThat(verify()).containsExactly("gap");
     }
 

@@ -21,6 +21,7 @@ final class CopyLossRulesTest {
             0,      , present,    90, false, source
             0,      , none,       90, false, source
             0,      , unreadable, 90, false, undecided
+            0,      , unmounted,  90, false, undecided
             0,      , present,    89, false, undecided
             0,      , present,      , false, undecided
             0,      , present,    90, true,  undecided
@@ -41,7 +42,7 @@ final class CopyLossRulesTest {
                         id <= running ? new MemberSite.LogEnd(42, 85, 3, Set.of(7L)) : null),
                 false)).toList();
         ArchiveFinding finding = switch (archive) {
-            case "none" -> new ArchiveFinding.Absent();
+            case "none", "unmounted" -> new ArchiveFinding.Absent();
             case "unreadable" -> new ArchiveFinding.Unknown("no answer", true);
             default ->
                 new ArchiveFinding.Present("/backup", archive.equals("foreign") ? 43 : 42, Set.of(archive.equals("foreign") ? 8L : 7L),

@@ -50,7 +50,7 @@ class AlarmsTest {
         cluster.until("the lease has expired", () -> leases(cluster) == 0);
     }
 
-    private static void write(TestCluster cluster, Command command) {
+    static void write(TestCluster cluster, Command command) {
         TestCluster.ok(cluster.ask((Reply<CommandResult> reply) -> cluster.replica(1).requests().write(command, null, reply)));
     }
 

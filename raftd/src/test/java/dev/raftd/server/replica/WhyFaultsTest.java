@@ -1,5 +1,8 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.server.kv.StoreAlarm;
+import dev.raftd.server.kv.Command;
+
 import dev.raftd.why.ClusterEvidence;
 import dev.raftd.why.HealthCheck;
 import dev.raftd.api.MembersResponse;
@@ -584,5 +587,22 @@ class WhyFaultsTest {
         cluster.until("the next leads", () -> cluster.replica(next).leader() == next);
         read(cluster, next);
         return why(cluster, READ);
+    }
+
+    @Test
+    void onlyAnAlarmThatIsNoFenceIsToBeDisarmed() {
+        TestCluster cluster = TestCluster.of(3, 1);
+        cluster.put(1, "a", "1");
+        assertThat(afterAlarm(cluster, 0, true).first().next()).contains("alarm disarm");
+        assertThat(afterAlarm(cluster, 1L << 40, true).causes()).singleElement().asString().contains("fenced").doesNotContain("disarm");
+        assertThat(afterAlarm(cluster, 1L << 40, false).healthy()).isFalse();
+        assertThat(afterAlarm(cluster, 0, false).healthy()).isTrue();
+    }
+
+    private static Diagnosis afterAlarm(TestCluster cluster, long member, boolean isActive) {
+        Command command = new Command.SetAlarm(new StoreAlarm(member, StoreAlarm.AlarmCause.CORRUPT), isActive);
+        AlarmsTest.write(cluster, command);
+        cluster.converge();
+        return why(cluster, NEWEST);
     }
 }
