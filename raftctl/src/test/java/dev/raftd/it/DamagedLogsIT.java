@@ -105,6 +105,7 @@ class DamagedLogsIT {
         Dist.Result offer = recover("assemble", "--to", dir.resolve("file").toString());
         assertThat(offer.out()).contains("revision 21, 20 keys", "lost: ", "put \"key-22\"", "put \"key-30\"");
         assertThat(offer.err()).contains("--i-accept-losing-writes");
+        assertThat(recover("assemble", "--to", cluster.data(1).resolve("wal/x").toString()).err()).contains("holds a member's files");
         assertThat(DisasterCluster.sh(checksums)).isEqualTo(before);
         IntStream.rangeClosed(21, 30).forEach(write -> cluster.acknowledged.remove("key-" + write));
         cluster.start(ALL);

@@ -1,5 +1,6 @@
 package dev.raftd.server.command;
 
+import java.util.stream.Stream;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.backup.BackupException;
 import java.util.Objects;
@@ -74,11 +75,18 @@ final class AssembleCommand implements Callable<Integer> {
             throw new UsageException("--to: the directory of " + file + " does not exist; create it, or use another path");
         }
         if (RealDisk.exists(file)) {
-            throw RecoveryException.exists("--to: " + file + " exists; delete it, or use another path");
+            throw RecoveryException.exists(
+                    "--to: " + file + " exists; if this recovery has written it, continue with the restore; otherwise use another path");
         }
         try (ResourceStack opened = new ResourceStack(); ArchiveTarget target = archive.open()) {
             LogAssembly assembly = opened.add(new LogAssembly());
             for (Path path : RecoverCommand.paths(dirs)) {
+                if (Stream.of("wal", "snap").anyMatch(own -> RealDisk.resolve(parent).equals(RealDisk.resolve(path.resolve(own))))) {
+                    throw new UsageException("--to: " + parent + " holds a member's files; use another directory");
+                }
+                if (!RealDisk.isDirectory(path)) {
+                    throw new UsageException("DIR: " + path + " is not a directory; copy the member's data directory there");
+                }
                 Disk root = RealDisk.openReadOnly(path);
                 opened.add(LogSalvage.lock(root));
                 assembly.add(root);

@@ -70,7 +70,8 @@ public final class LogAssembly implements AutoCloseable {
                     && Collections.disjoint(known.values(), directoryIds.values());
             if (directory.identity().clusterId() != clusterId() || isFoundedAgain) {
                 throw new RecoveryException(RecoveryFault.MIXED,
-                        root.path("") + " belongs to another cluster than the directories before it; use directories of one cluster");
+                        root.path("") + " belongs to another cluster than the directories before it; use directories of one "
+                                + "cluster; for a member that is already restored, pass its subdirectory set-aside-N");
             }
             directoryIds.putAll(known);
             int before = entries.size();

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// sentence that names the file.
 public final class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
-    private static final String WITHOUT_MAJORITY = " If no majority of the members can start, combine the directories of all instead: "
-            + "raftd recover assemble --to FILE DIR...";
+    private static final String WITHOUT_MAJORITY = " If no majority of the members can start, combine the directories of all "
+            + "instead: see 'raftd recover assemble --help'.";
 
     /// The type of failure. The names are stable.
     public enum StorageFault {
