@@ -167,12 +167,18 @@ public final class FollowSimulation {
         return result;
     }
 
+    /// False if the hash proves nothing, because the source has no older keys.
+    private boolean findsOtherHash() {
+        SimSource.URLS.forEach(url -> source.set(url, MemberCondition.DAMAGED));
+        FollowStatus.VerifyResult result = verify();
+        boolean isFound = result.verdict().equals("different");
+        check(isFound || result.detail().contains("an etcd without keys"), "STOPS", "the verification overlooks another hash");
+        return isFound;
+    }
+
     private void loseHistory() {
         copy.mayStop = true;
-        if (random.percent(15)) {
-            SimSource.URLS.forEach(url -> source.set(url, MemberCondition.DAMAGED));
-            check(verify().verdict().equals("different"), "STOPS", "the verification overlooks another hash");
-        } else {
+        if (!random.percent(15) || !findsOtherHash()) {
             SimSource.URLS.forEach(url -> source.set(url, MemberCondition.DOWN));
             isWriting = false;
             // the entries on their way are committed or lost by then
