@@ -1,5 +1,6 @@
 package dev.raftd.server.recovery;
 
+import dev.raftd.server.storage.AddressFiles;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.DataDirRewrite;
@@ -55,6 +56,12 @@ public final class SingleMemberCluster {
             try (Survivor member = Survivor.open(directory.path(kept), rewrite.keepFormer(kept))) {
                 ClusterRecovery.RecoveryPlan plan = plan(member, directory, clusterId, time);
                 NewCluster.write(rewrite, directory, plan.seed(), plan.report(), _ -> {});
+            }
+            // only this note connects the --id of a repaired member that has moved with its data
+            AddressFiles.Note former = new AddressFiles(directory.directory(kept)).note();
+            if (former != null) {
+                new AddressFiles(directory)
+                        .write(new AddressFiles.Note(former.key(), former.storedUrl(), former.storedUrl(), false, false));
             }
             rewrite.commit();
             return directory.path(kept);

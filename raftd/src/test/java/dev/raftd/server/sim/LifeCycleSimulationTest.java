@@ -1,5 +1,7 @@
 package dev.raftd.server.sim;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Tag;
@@ -21,5 +23,11 @@ class LifeCycleSimulationTest {
     @Test
     void aSeedDeterminesItsRun() {
         assertThat(LifeCycleSimulation.run(6)).isEqualTo(LifeCycleSimulation.run(6));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {582966366101L, 582966366141L})
+    void aRepairedMemberThatHasMovedSurvivesACrashWhileItForcesANewCluster(long seed) {
+        assertThat(LifeCycleSimulation.run(seed).violation()).isNull();
     }
 }
