@@ -21,11 +21,17 @@ public final class ErrorLine {
     /// @param script commands that solve the problem
     /// @param bug    the cause, if its stack trace is of interest
     public static void print(PrintWriter err, String code, String message, List<String> script, @Nullable Throwable bug) {
+        print(err, code, message, script, bug, () -> {});
+    }
+
+    /// @param then runs before another thread can write to standard error after the plain text; it must not log
+    static void print(PrintWriter err, String code, String message, List<String> script, @Nullable Throwable bug, Runnable then) {
         String line = "raftd: " + code + ": " + message;
         ServiceManager.finalStatus(code + ": " + message);
         if (isLogged) {
             LoggerFactory.getLogger("raftd").atError().addKeyValue("code", code).setCause(bug)
                     .log(script.isEmpty() ? line : line + "\n" + String.join("\n", script));
+            then.run();
             return;
         }
         StringWriter text = new StringWriter().append(line).append('\n');
@@ -33,7 +39,11 @@ public final class ErrorLine {
         if (bug != null) {
             bug.printStackTrace(new PrintWriter(text));
         }
-        err.print(JournalStream.ERR.mark(Level.ERROR, text.toString()));
-        err.flush();
+        // every write to a PrintStream takes its monitor
+        synchronized (System.err) {
+            err.print(JournalStream.ERR.mark(Level.ERROR, text.toString()));
+            err.flush();
+            then.run();
+        }
     }
 }

@@ -125,9 +125,9 @@ public final class ProcessExit implements FatalHandler {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
+            int status = reason.exitStatus() == ExitStatus.REMOVED ? exitStatusIfRemoved : reason.exitStatus();
             ErrorLine.print(new PrintWriter(System.err, true, System.err.charset()), reason.code(), reason.message(), List.of(),
-                    reason.exitStatus() == ExitStatus.BUG ? cause : null);
-            Runtime.getRuntime().halt(reason.exitStatus() == ExitStatus.REMOVED ? exitStatusIfRemoved : reason.exitStatus());
+                    reason.exitStatus() == ExitStatus.BUG ? cause : null, () -> Runtime.getRuntime().halt(status));
         }
     }
 

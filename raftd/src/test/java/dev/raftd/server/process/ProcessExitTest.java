@@ -1,0 +1,55 @@
+package dev.raftd.server.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.server.transport.PeerDialer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+@Timeout(120)
+final class ProcessExitTest {
+    @Test
+    void theReasonIsTheLastLineAlthoughOtherThreadsKeepLogging(@TempDir Path dir) throws Exception {
+        Path output = dir.resolve("stderr");
+        ProcessBuilder command = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "--enable-native-access=ALL-UNNAMED", "-Dlogback.configurationFile=logback.xml", "-cp",
+                System.getProperty("java.class.path"), Child.class.getName(), dir.toString()).redirectError(output.toFile());
+        // makes the halting thread log, too: that must not deadlock with the others
+        command.environment().put("NOTIFY_SOCKET", dir.resolve("absent").toString());
+        Process child = command.start();
+        try {
+            assertThat(child.waitFor()).isEqualTo(ExitStatus.REMOVED);
+        } finally {
+            child.destroyForcibly();
+        }
+        List<String> lines = Files.readAllLines(output);
+        assertThat(lines).anyMatch(line -> line.endsWith("still running")).anyMatch(line -> line.contains("NOTIFY_SOCKET"));
+        assertThat(lines.getLast()).startsWith("raftd: member_removed: member 1 was removed");
+    }
+
+    static final class Child {
+        private Child() {}
+
+        public static void main(String[] args) throws InterruptedException {
+            Logger log = LoggerFactory.getLogger(Child.class);
+            CountDownLatch logging = new CountDownLatch(1);
+            for (int i = 0; i < 4; i++) {
+                Thread.ofPlatform().daemon().start(() -> {
+                    while (true) {
+                        log.warn("still running");
+                        logging.countDown();
+                    }
+                });
+            }
+            logging.await();
+            new ProcessExit(1, Path.of(args[0]), ExitStatus.REMOVED, List.of(), new PeerDialer()).halt(new RemovedException(1));
+        }
+    }
+}
