@@ -1,33 +1,49 @@
 package dev.raftd.server.sim;
 
+import dev.raftd.api.Evidence;
+import dev.raftd.server.kv.Command;
+import dev.raftd.server.kv.StoreAlarm;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.replica.CommandResult;
-import org.jspecify.annotations.NullMarked;
-import java.util.List;
-import dev.raftd.server.kv.StoreAlarm;
-import dev.raftd.why.ClusterEvidence;
-import dev.raftd.server.kv.Command;
-import dev.raftd.why.HealthCheck;
 import dev.raftd.server.reply.Result;
+import dev.raftd.server.storage.StorageException;
+import dev.raftd.why.ClusterEvidence;
+import dev.raftd.why.HealthCheck;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /// Checks that `why --check` is not OK while a member refuses writes.
 @NullMarked
 record HealthRules(World world) {
     private static final long FENCE = -1;
 
-    /// Does not change the run.
+    /// Does not change the run, unless a member reads damaged data for its evidence.
     void check() {
+        // without the members that are down, whose silence would explain any result
         List<SimProcess> running = world.running();
         running.stream().filter(HealthRules::refusesWrites).findFirst().ifPresent(refusing -> {
-            // without the members that are down, whose silence would explain any result
-            ClusterEvidence evidence = new ClusterEvidence(running.stream().map(member -> member.turns().evidence()).toList(), List.of());
-            world.check(HealthCheck.of(evidence).severity() != HealthCheck.Severity.OK, Rule.HEALTH,
-                    "member %d refuses writes, but the health check is OK", refusing.id());
+            List<Evidence> answers = new ArrayList<>();
+            running.forEach(member -> ask(member, answers));
+            if (answers.size() == running.size()) {
+                world.check(HealthCheck.of(new ClusterEvidence(answers, List.of())).severity() != HealthCheck.Severity.OK, Rule.HEALTH,
+                        "member %d refuses writes, but the health check is OK", refusing.id());
+            }
         });
     }
 
-    private static boolean refusesWrites(SimProcess member) {
-        return hasAlarm(member.turns().store()) || member.requests().notServingReason() != null || member.turns().status().lead() == 0;
+    /// The check runs in the turn of any member, which must not end because of another member's disk.
+    private static void ask(SimProcess member, List<Evidence> answers) {
+        try {
+            member.observe(() -> answers.add(member.turns().evidence()));
+        } catch (StorageException e) {
+            member.failed(e);
+        }
+    }
+
+    /// Requests go by the published leader, which can be one turn behind the core's.
+    static boolean refusesWrites(SimProcess member) {
+        return hasAlarm(member.turns().store()) || member.requests().notServingReason() != null || member.requests().leader() == 0;
     }
 
     static boolean hasAlarm(StoreState store) {

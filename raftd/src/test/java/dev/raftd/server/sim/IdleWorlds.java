@@ -2,6 +2,8 @@ package dev.raftd.server.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.Bytes;
+import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.replica.Bootstrap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -37,5 +39,10 @@ final class IdleWorlds {
         world.events.run(world.events.nowNanos() + 20 * world.parameters.electionNanos(), () -> !isDone.getAsBoolean());
         assertThat(world.violation()).isNull();
         assertThat(isDone.getAsBoolean()).isTrue();
+    }
+
+    static void put(SimProcess leader, Bytes value) {
+        leader.requests().write(KeyWrite.put(Bytes.utf8("k"), value, KeyWrite.UNCONDITIONAL), null, _ -> {});
+        leader.wakeLoop();
     }
 }

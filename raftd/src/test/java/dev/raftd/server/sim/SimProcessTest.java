@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.api.Bytes;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
-import dev.raftd.server.kv.KeyWrite;
 import org.junit.jupiter.api.Test;
 
 class SimProcessTest {
@@ -17,12 +16,12 @@ class SimProcessTest {
         SimProcess leader = world.leader();
         SimProcess follower = world.running().stream().filter(member -> member != leader).findFirst().orElseThrow();
         follower.node().bytesMax(0);
-        put(leader, Bytes.utf8("x".repeat(100_000)));
+        IdleWorlds.put(leader, Bytes.utf8("x".repeat(100_000)));
         IdleWorlds.runUntil(world, () -> world.coverage.counts().containsKey("writes wait for space"));
 
         long fullNanos = world.events.nowNanos();
         follower.node().bytesMax(Long.MAX_VALUE);
-        world.events.after(100 * RunParameters.MILLIS, () -> put(leader, Bytes.EMPTY));
+        world.events.after(100 * RunParameters.MILLIS, () -> IdleWorlds.put(leader, Bytes.EMPTY));
         IdleWorlds.runUntil(world, () -> follower.turns().log().unstable().length() == 0);
         assertThat(world.events.nowNanos() - fullNanos).isLessThan(500 * RunParameters.MILLIS);
     }
@@ -33,7 +32,7 @@ class SimProcessTest {
         IdleWorlds.runElections(world, 4);
         SimProcess leader = world.leader();
         for (int i = 0; i < 10 && leader.log().snapshot().metadata().term() < leader.turns().status().term(); i++) {
-            put(leader, Bytes.utf8("x".repeat(100_000)));
+            IdleWorlds.put(leader, Bytes.utf8("x".repeat(100_000)));
             IdleWorlds.runElections(world, 2);
         }
         Message snapshot = Message.builder(MessageType.MSG_SNAP).from(leader.id()).to(leader.id() % 3 + 1)
@@ -47,10 +46,5 @@ class SimProcessTest {
         }
         assertThat(world.violation()).isNull();
         assertThat(world.coverage.counts()).containsKey("snapshot received");
-    }
-
-    private static void put(SimProcess leader, Bytes value) {
-        leader.requests().write(KeyWrite.put(Bytes.utf8("k"), value, KeyWrite.UNCONDITIONAL), null, _ -> {});
-        leader.wakeLoop();
     }
 }
