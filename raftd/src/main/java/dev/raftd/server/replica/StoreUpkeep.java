@@ -1,13 +1,13 @@
 package dev.raftd.server.replica;
 
-import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.kv.StoreAlarm;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.MemberInfo;
+import dev.raftd.server.kv.StoreAlarm;
 import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.reply.Failure;
 import org.jspecify.annotations.Nullable;
 
@@ -93,11 +93,10 @@ final class StoreUpkeep {
         }
     }
 
-    /// The fence of a switch is a CORRUPT alarm for an id that is no member's.
     private Alarm corruptAlarm(StoreState store) {
         try (StoreView view = processor.view().reader().get()) {
-            boolean isFence = view.alarms().stream().anyMatch(alarm -> alarm.cause() == StoreAlarm.AlarmCause.CORRUPT && alarm.member() != 0
-                    && !store.members().containsKey(alarm.member()) && !store.wasRemoved(alarm.member()));
+            boolean isFence = view.alarms().stream().anyMatch(alarm -> alarm.cause() == StoreAlarm.AlarmCause.CORRUPT
+                    && StoreAlarm.isFence(alarm.member(), id -> store.members().containsKey(id) || store.wasRemoved(id)));
             return isFence ? FENCED : RAISED_BY_CLIENT;
         }
     }

@@ -1,6 +1,7 @@
 package dev.raftd.server.startup;
 
 import dev.raftd.server.follow.SourceMember;
+import dev.raftd.server.kv.StoreAlarm;
 import dev.raftd.server.process.UnavailableException;
 import java.util.List;
 
@@ -8,7 +9,7 @@ import java.util.List;
 public final class ImportRules {
     private ImportRules() {}
 
-    /// A CORRUPT alarm for an id that is no member's is the fence of a switch. A second copy would serve the outdated keys as current ones.
+    /// A second copy of a fenced source would serve the outdated keys as current ones.
     public static void requireUnfenced(List<Long> corruptIds, List<SourceMember.SourceVoter> voters) throws UnavailableException {
         if (isFenced(corruptIds, voters)) {
             throw new UnavailableException("source_fenced", "--follow: the source is fenced, so a copy has replaced it, or is doing so; "
@@ -18,6 +19,6 @@ public final class ImportRules {
     }
 
     static boolean isFenced(List<Long> corruptIds, List<SourceMember.SourceVoter> voters) {
-        return corruptIds.stream().anyMatch(id -> id != 0 && voters.stream().noneMatch(voter -> voter.id() == id));
+        return corruptIds.stream().anyMatch(alarm -> StoreAlarm.isFence(alarm, id -> voters.stream().anyMatch(voter -> voter.id() == id)));
     }
 }
