@@ -37,7 +37,7 @@ final class RecoverIT {
             followers.getFirst().kill();
             assertThat(leader.get(Paths.RECOVERY).body()).contains("a majority of the members has its data", "that of a learner");
             followers.getLast().kill();
-            assertThat(leader.get(Paths.RECOVERY).body()).contains("continue with the log of member " + leader.id);
+            assertThat(leader.get(Paths.RECOVERY).body()).contains("combine all remaining data");
         }
     }
 
