@@ -110,6 +110,7 @@ final class StartScene implements AutoCloseable {
             String log = await(home, member, text -> (text.contains("serving client traffic") && READY.matcher(text).find())
                     || (isLasting(text) && a.surveys.get() >= since.computeIfAbsent(text, _ -> a.surveys.get()) + ROUNDS));
             if (!member.isAlive()) {
+                log = Files.readString(home.resolve("log"));
                 return "exits " + member.exitValue() + " " + log.substring(log.lastIndexOf("raftd: ") + "raftd: ".length()).strip();
             }
             Matcher ready = READY.matcher(log);

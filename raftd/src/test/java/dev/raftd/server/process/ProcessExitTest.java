@@ -21,6 +21,7 @@ final class ProcessExitTest {
         ProcessBuilder command = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--enable-native-access=ALL-UNNAMED", "-Dlogback.configurationFile=logback.xml", "-cp",
                 System.getProperty("java.class.path"), Child.class.getName(), dir.toString()).redirectError(output.toFile());
+        command.environment().keySet().removeIf(name -> name.startsWith("RAFTD_LOG"));
         // makes the halting thread log, too: that must not deadlock with the others
         command.environment().put("NOTIFY_SOCKET", dir.resolve("absent").toString());
         Process child = command.start();
