@@ -1,12 +1,13 @@
 package dev.raftd.why;
 
 import dev.raftd.MemberIds;
-import dev.raftd.api.Evidence;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Evidence;
+import dev.raftd.api.StatusResponse;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import java.util.List;
-import dev.raftd.api.StatusResponse;
+
 /// The last step of every diagnosis of the cluster: it is not healthy while a member refuses writes, has an alarm, or cannot tell. The
 /// earlier steps explain most of these states better, but they ask why an entry waits, and a refused write has no entry.
 @NullMarked

@@ -1,11 +1,9 @@
 package dev.raftd.why;
 
-import dev.raftd.api.ErrorCode;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Alarm;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence.Lag;
 import dev.raftd.api.Evidence.Loop;
 import dev.raftd.api.Evidence.RecentSyncs;
@@ -16,6 +14,8 @@ import dev.raftd.why.HealthCheck.Severity;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class HealthCheckTest extends ThreeMembers {
     private static Severity severity(List<SilentMember> silent, EvidenceBuilder... members) {

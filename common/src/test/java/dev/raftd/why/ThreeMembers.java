@@ -1,6 +1,7 @@
 package dev.raftd.why;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.raftd.api.Evidence;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.Why.WhyQuestion;

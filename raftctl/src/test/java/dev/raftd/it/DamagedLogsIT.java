@@ -1,21 +1,21 @@
 package dev.raftd.it;
 
-import java.nio.charset.StandardCharsets;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.List;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import java.nio.file.Files;
-import org.junit.jupiter.api.AfterEach;
-import dev.raftd.server.recovery.PrintedCommand;
-import org.junit.jupiter.api.Test;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Tag;
-import java.util.stream.Stream;
 import static dev.raftd.it.DisasterCluster.ALL;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.it.DisasterCluster.Launcher;
+import dev.raftd.server.recovery.PrintedCommand;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// The commands that `raftctl why` prints keep every write that some disk still has.
 @Tag("full")

@@ -1,40 +1,40 @@
 package dev.raftd.s3;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.raftd.server.settings.ArchiveAccess;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import dev.raftd.tls.Pem;
+
+import dev.raftd.server.archive.ArchiveTarget;
+import dev.raftd.server.settings.ArchiveAccess;
 import dev.raftd.tls.CertificateRequest;
-import javax.net.ssl.SSLContext;
+import dev.raftd.tls.ChainCheck;
+import dev.raftd.tls.Credentials;
+import dev.raftd.tls.Pem;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import dev.raftd.tls.ChainCheck;
-import java.io.InputStream;
-import java.util.Base64;
-import java.time.Duration;
-import java.net.Socket;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.HashMap;
-import java.time.InstantSource;
-import java.net.ServerSocket;
-import java.util.Map;
-import java.net.InetAddress;
-import java.io.DataInputStream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.net.URI;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.List;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import dev.raftd.server.archive.ArchiveTarget;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.raftd.tls.Credentials;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// S3 and STS behind a proxy on loopback. Only the proxy knows their names.
 final class S3ProxyTest {

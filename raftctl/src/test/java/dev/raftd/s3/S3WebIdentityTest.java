@@ -1,15 +1,14 @@
 package dev.raftd.s3;
 
-import java.util.Map;
-import dev.raftd.server.settings.ArchiveAccess;
-import dev.raftd.server.archive.ArchiveTarget;
-import dev.raftd.server.archive.S3PodIdentity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.raftd.server.archive.ArchiveTarget;
 import dev.raftd.server.archive.S3Credentials;
+import dev.raftd.server.archive.S3PodIdentity;
 import dev.raftd.server.archive.S3Target;
 import dev.raftd.server.archive.S3WebIdentity;
+import dev.raftd.server.settings.ArchiveAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +17,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;

@@ -1,8 +1,8 @@
 package dev.raftd.ctl.chart;
 
-import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.ctl.chart.KubernetesApi.Kind;
+import org.jspecify.annotations.Nullable;
 
 /// Helm's record of the revision that a hook belongs to. After Ctrl-C or a timeout, Helm marks it as failed, but leaves the hook running.
 final class HelmRevision {

@@ -1,18 +1,18 @@
 package dev.raftd.ctl.chart;
 
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.regex.Pattern;
-import java.util.HexFormat;
-import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.raftd.ctl.chart.KubernetesApi.ChangeGuard;
 import dev.raftd.ctl.chart.KubernetesApi.Kind;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Runs `raftd chart-volume` in pods. Each claim needs a pod of its own, because the volumes may be on different nodes.

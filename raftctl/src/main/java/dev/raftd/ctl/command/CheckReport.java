@@ -1,9 +1,8 @@
 package dev.raftd.ctl.command;
 
-import java.util.List;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.Style;
@@ -11,6 +10,7 @@ import dev.raftd.why.Cause;
 import dev.raftd.why.CauseCode;
 import dev.raftd.why.Diagnosis;
 import dev.raftd.why.HealthCheck;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The result of `why --check`, in the convention of Nagios plugins.

@@ -1,6 +1,5 @@
 package dev.raftd.ctl.command;
 
-import java.util.stream.Stream;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.raftd.api.BackupStatus;
@@ -20,6 +19,7 @@ import dev.raftd.why.PlaceTrouble;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The result of `raftctl why`.

@@ -1,15 +1,15 @@
 package dev.raftd.it.follow;
 
-import java.util.Collections;
-import java.util.ArrayList;
-import dev.raftd.api.FollowStatus;
-import java.util.Random;
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.FollowStatus;
 import dev.raftd.server.etcd.EtcdApi;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /// Histories in which etcd's hash has special cases. No verification may stop an equal copy.
 final class CopyHashIT extends CopySiteFixture {

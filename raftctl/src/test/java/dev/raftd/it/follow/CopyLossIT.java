@@ -1,21 +1,21 @@
 package dev.raftd.it.follow;
 
-import java.io.IOException;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
-import dev.raftd.api.RecoveryAdvice;
-import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.stream.Collectors;
-import java.nio.file.Path;
-import dev.raftd.it.RealCluster;
-import dev.raftd.it.Dist;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.RecoveryAdvice;
+import dev.raftd.it.Dist;
 import dev.raftd.it.Member;
+import dev.raftd.it.RealCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A copy loses its volumes, and the operator follows the advice of `raftctl why`.
 @Tag("full")

@@ -1,33 +1,33 @@
 package dev.raftd.it.follow;
 
-import io.grpc.protobuf.ProtoUtils;
-import io.grpc.ServerServiceDefinition;
-import dev.raftd.server.storage.RealDisk;
-import dev.raftd.server.source.SourceAccess;
-import dev.raftd.server.source.SourceDialer;
-import java.util.List;
-import java.net.InetSocketAddress;
-import java.util.concurrent.CopyOnWriteArrayList;
-import dev.raftd.server.tls.PortTls;
-import dev.raftd.server.follow.SourceMember;
-import java.nio.file.Path;
-import io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.ServerCalls;
-import java.net.InetAddress;
-import io.grpc.MethodDescriptor;
-import java.io.IOException;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.stream.IntStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.it.grpc.Method;
 import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.follow.SourceMember;
+import dev.raftd.server.source.SourceAccess;
+import dev.raftd.server.source.SourceDialer;
+import dev.raftd.server.storage.RealDisk;
+import dev.raftd.server.tls.PortTls;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.ServerCalls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Revisions and batches that exceed a fragment, a log entry, a message or the copy's heap.
 @Tag("full")

@@ -1,34 +1,35 @@
 package dev.raftd.it.follow;
 
-import dev.raftd.api.Bytes;
-import dev.raftd.server.kv.KvStore;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.raftd.server.etcd.EtcdDatabase;
-import dev.raftd.server.kv.ProposalOrigin;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.stream.IntStream;
-import dev.raftd.server.kv.FormatLevel;
-import java.io.ByteArrayOutputStream;
-import dev.raftd.server.kv.CommandCodec;
-import java.util.List;
-import dev.raftd.server.kv.StoreView;
-import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.AfterEach;
-import dev.raftd.server.etcd.EtcdApi;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import dev.raftd.server.kv.Proposal;
-import org.junit.jupiter.params.provider.ValueSource;
-import dev.raftd.server.kv.Write;
-import java.nio.file.Files;
-import dev.raftd.raftpb.EntryType;
+
+import dev.raftd.api.Bytes;
 import dev.raftd.raftpb.Entry;
+import dev.raftd.raftpb.EntryType;
+import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.etcd.EtcdDatabase;
 import dev.raftd.server.kv.AuthCommand;
 import dev.raftd.server.kv.Command;
+import dev.raftd.server.kv.CommandCodec;
+import dev.raftd.server.kv.FormatLevel;
+import dev.raftd.server.kv.KvStore;
+import dev.raftd.server.kv.Proposal;
+import dev.raftd.server.kv.ProposalOrigin;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.kv.Write;
+import java.io.ByteArrayOutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A real etcd restores, compacts, defragments and changes snapshots whose trees end at each boundary of pages and levels. bbolt notices a
 /// malformed tree only when it rebalances a page, so each case first deletes a part of the last leaf.

@@ -1,9 +1,6 @@
 package dev.raftd.server.admin;
 
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 import dev.raftd.api.AcceptedArchive;
-import dev.raftd.server.reply.Failure;
 import dev.raftd.api.ApiJson;
 import dev.raftd.api.ArchiveFrame;
 import dev.raftd.api.Bytes;
@@ -23,6 +20,7 @@ import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.memory.Budget;
 import dev.raftd.server.memory.SpareStore;
 import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.restore.ClusterPosition;
 import dev.raftd.server.restore.MemberArchive;
@@ -33,7 +31,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,10 +1,10 @@
 package dev.raftd.server.archive;
 
-import java.io.IOException;
-import java.util.List;
 import static dev.raftd.server.archive.ArchiveNames.decimal;
 
 import dev.raftd.server.archive.ArchiveTarget.StoredFile;
+import java.io.IOException;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

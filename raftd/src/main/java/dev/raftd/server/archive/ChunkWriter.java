@@ -1,16 +1,16 @@
 package dev.raftd.server.archive;
 
-import java.io.InputStream;
-import java.nio.file.NoSuchFileException;
-import org.jspecify.annotations.Nullable;
 import dev.raftd.Invariant;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.server.archive.ArchiveSource.AppliedState;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,7 +1,5 @@
 package dev.raftd.server.archive;
 
-import java.nio.charset.StandardCharsets;
-import java.net.InetSocketAddress;
 import dev.raftd.server.reply.Uncaught;
 import dev.raftd.tls.ChainCheck;
 import dev.raftd.tls.JdkTls;
@@ -13,7 +11,10 @@ import io.minio.errors.MinioException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,20 +31,19 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.net.Proxy;
 import okhttp3.Authenticator;
 import okhttp3.Call;
-import okhttp3.Credentials;
-import okhttp3.Headers;
-import okhttp3.Route;
 import okhttp3.ConnectionPool;
+import okhttp3.Credentials;
 import okhttp3.FormBody;
+import okhttp3.Headers;
 import okhttp3.HttpUrl;
 import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
+import okhttp3.Route;
 import org.jspecify.annotations.Nullable;
 
 /// Sends requests to one server, over a pool of connections. Follows no redirect. Thread-safe.

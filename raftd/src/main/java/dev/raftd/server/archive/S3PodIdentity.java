@@ -1,20 +1,20 @@
 package dev.raftd.server.archive;
 
-import java.util.Set;
-import java.util.Map;
-import java.io.IOException;
-import org.jspecify.annotations.NullMarked;
-import java.net.URI;
-import java.util.List;
-import java.nio.file.Path;
-import java.util.HashMap;
-import org.jspecify.annotations.Nullable;
-import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.raftd.server.archive.S3TemporaryKeys.IssuedKeys;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /// Fetches the keys of a role from the agent of EKS Pod Identity, by Amazon's protocol for container credentials.
 @NullMarked

@@ -1,12 +1,13 @@
 package dev.raftd.server.archive;
 
-import org.jspecify.annotations.NullMarked;
-import java.util.List;
 import java.math.BigInteger;
-import org.jspecify.annotations.Nullable;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
 /// Chooses the proxy for a URL from `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, by the rules of Go programs. Resolves no name. Immutable.
 @NullMarked
 public final class S3Proxies {

@@ -1,7 +1,5 @@
 package dev.raftd.server.archive;
 
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.NullMarked;
 import dev.raftd.server.storage.RealDisk;
 import dev.raftd.text.TextInput;
 import java.io.IOException;
@@ -14,6 +12,8 @@ import java.time.format.DateTimeParseException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /// Keys that expire. They are renewed after half of their lifetime, so an outage of their issuer has no effect during the other half.

@@ -1,8 +1,9 @@
 package dev.raftd.server.archive;
 
+import dev.raftd.server.kv.Ancestry;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import dev.raftd.server.kv.Ancestry;
+
 /// The id of a tenure also shows the `--backup-to` of its leader. That tells a changed setting from an unmounted volume, in the format
 /// that earlier releases read. Their ids are random, and show no location.
 ///

@@ -1,12 +1,12 @@
 package dev.raftd.server.archive;
 
-import java.util.Objects;
 import dev.raftd.server.archive.ArchivedTimeline.BranchCause;
 import dev.raftd.server.kv.Ancestry.LostChanges;
 import dev.raftd.server.kv.TimelineCommand;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,5 @@
 package dev.raftd.server.command;
 
-import java.util.List;
-import picocli.CommandLine;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.restore.RestoreTarget;
 import dev.raftd.text.TimeText;
@@ -9,7 +7,9 @@ import java.io.PrintWriter;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;

@@ -1,10 +1,10 @@
 package dev.raftd.server.etcd;
 
-import dev.raftd.server.bolt.BoltWriter;
 import com.google.protobuf.Message;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.server.auth.Bcrypt;
+import dev.raftd.server.bolt.BoltWriter;
 import dev.raftd.server.gate.Access;
 import dev.raftd.server.gate.AuthGate;
 import dev.raftd.server.gate.Caller;

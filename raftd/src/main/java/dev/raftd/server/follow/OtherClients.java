@@ -1,12 +1,12 @@
 package dev.raftd.server.follow;
 
-import java.util.Objects;
-import java.util.function.LongSupplier;
 import dev.raftd.server.follow.SourceMember.SourceUse;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /// Looks for clients other than the copy in the metrics of the source's members. Each method throws if it finds one, or cannot tell.

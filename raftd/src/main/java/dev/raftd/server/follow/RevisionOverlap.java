@@ -1,11 +1,11 @@
 package dev.raftd.server.follow;
 
-import java.util.stream.LongStream;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
 import dev.raftd.server.kv.StoreView;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /// The revision at which a watch resumes, as the source sends it. It shows whether the source still has the copy's history: a restored
 /// etcd keeps its cluster id, and accepts a watch from any revision.

@@ -1,12 +1,12 @@
 package dev.raftd.server.follow;
 
-import java.util.function.LongSupplier;
 import dev.raftd.server.follow.CopyContext.NotApplied;
 import dev.raftd.server.follow.SourceException.SourceFault;
 import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.SwitchAttempt;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /// What must hold before a switch pauses any write.
 record SwitchChecks(CopyContext context, SwitchAttempt attempt, LongSupplier watchedMember, Verifier verifier) {

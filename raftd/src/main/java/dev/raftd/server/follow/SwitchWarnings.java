@@ -1,13 +1,13 @@
 package dev.raftd.server.follow;
 
-import dev.raftd.api.FollowStatus;
-import java.util.Optional;
 import dev.raftd.ByteSizes;
+import dev.raftd.api.FollowStatus;
 import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.SwitchAttempt;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// What would break if the source's clients used the copy. Each warning ends with the next step.

@@ -1,7 +1,6 @@
 package dev.raftd.server.gate;
 
 import dev.raftd.api.AcceptedArchive;
-import java.util.function.Consumer;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.ClearedAlarm;
 import dev.raftd.server.kv.Command;
@@ -16,6 +15,7 @@ import dev.raftd.server.replica.Requests;
 import dev.raftd.server.reply.Reply;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Calls on the store as a whole: health, alarms, hashes and backups. Thread-safe.

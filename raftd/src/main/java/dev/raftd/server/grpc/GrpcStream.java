@@ -1,6 +1,5 @@
 package dev.raftd.server.grpc;
 
-import dev.raftd.server.net.ListenerRole;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
@@ -12,6 +11,7 @@ import dev.raftd.server.http.Route;
 import dev.raftd.server.http.ServerContext;
 import dev.raftd.server.net.BodyBuffer;
 import dev.raftd.server.net.CertificateUser;
+import dev.raftd.server.net.ListenerRole;
 import dev.raftd.server.net.ReadProgress;
 import dev.raftd.server.net.StreamedResponse;
 import dev.raftd.server.reply.Failure;

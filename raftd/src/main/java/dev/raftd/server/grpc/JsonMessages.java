@@ -1,6 +1,5 @@
 package dev.raftd.server.grpc;
 
-import java.util.function.IntConsumer;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonRawValue;
 import com.fasterxml.jackson.core.JsonFactory;
@@ -21,6 +20,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.IntConsumer;
 
 /// Encodes messages and errors as etcd's gateway does: in protobuf's JSON format, with the field names of the .proto file.
 final class JsonMessages {

@@ -1,10 +1,10 @@
 package dev.raftd.server.inspect;
 
-import dev.raftd.server.kv.StoreState;
 import dev.raftd.api.Capacity;
 import dev.raftd.api.StatusResponse.DiskStatus;
 import dev.raftd.api.StatusResponse.ScrubStatus;
 import dev.raftd.recording.FlightRecorder;
+import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.storage.SegmentedLog;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;

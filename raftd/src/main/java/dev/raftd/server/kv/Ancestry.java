@@ -1,6 +1,5 @@
 package dev.raftd.server.kv;
 
-import java.util.function.Predicate;
 import dev.raftd.api.Bytes;
 import dev.raftd.server.mvcc.SystemTable;
 import dev.raftd.server.mvcc.View;
@@ -8,6 +7,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

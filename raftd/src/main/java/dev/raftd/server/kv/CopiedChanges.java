@@ -1,19 +1,19 @@
 package dev.raftd.server.kv;
 
-import dev.raftd.api.KeyValue;
-import java.util.Comparator;
-import dev.raftd.server.mvcc.KeyVersion;
-import java.util.TreeMap;
-import java.util.Map;
 import dev.raftd.api.Bytes;
-import dev.raftd.server.mvcc.VersionMetadata;
-import org.jspecify.annotations.Nullable;
-import java.util.ArrayList;
-import java.util.Set;
-import java.util.List;
-import java.util.TreeSet;
+import dev.raftd.api.KeyValue;
 import dev.raftd.server.kv.Evaluation.StoreChange;
+import dev.raftd.server.mvcc.KeyVersion;
+import dev.raftd.server.mvcc.VersionMetadata;
 import dev.raftd.server.mvcc.View;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Turns consecutive parts of a copied revision into changes of a view. One revision can change a key several times. It can also delete
 /// all keys, so this class keeps no copy of a key that is only deleted, and no values.

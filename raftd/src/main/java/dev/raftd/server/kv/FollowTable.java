@@ -1,6 +1,5 @@
 package dev.raftd.server.kv;
 
-import java.util.function.Consumer;
 import dev.raftd.Invariant;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
@@ -14,6 +13,7 @@ import dev.raftd.server.mvcc.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Applies [FollowCommand]s to a store, and keeps the rows that [FollowCodec] describes. Confined to the raft loop.

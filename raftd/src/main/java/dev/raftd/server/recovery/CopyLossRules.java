@@ -2,9 +2,10 @@ package dev.raftd.server.recovery;
 
 import dev.raftd.api.RecoveryAdvice;
 import dev.raftd.server.archive.ArchiveFinding;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /// The advice after a loss for a cluster that is or was a copy. Restored or recovered data accepts writes, so it is advised only on proof
 /// that the copy has replaced its source. No IO.
 ///

@@ -1,30 +1,30 @@
 package dev.raftd.server.recovery;
 
-import java.util.HashSet;
-import java.util.Collections;
-import org.jspecify.annotations.Nullable;
-import dev.raftd.raftpb.EntryType;
-import dev.raftd.server.kv.KvStore;
-import dev.raftd.server.storage.Disk;
-import dev.raftd.server.repair.MemberSite;
-import java.util.Map;
-import java.util.ArrayList;
-import dev.raftd.server.mvcc.ValuePlace;
-import java.util.HashMap;
-import dev.raftd.server.storage.StoppedMember;
-import org.jspecify.annotations.NullMarked;
-import dev.raftd.raftpb.ConfState;
-import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
 import dev.raftd.MemberIds;
+import dev.raftd.raftpb.ConfState;
 import dev.raftd.raftpb.Entry;
-import dev.raftd.server.kv.StoreState;
-import java.io.IOException;
-import java.util.List;
+import dev.raftd.raftpb.EntryType;
 import dev.raftd.raftpb.SnapshotMetadata;
-import dev.raftd.server.storage.SourceFile;
+import dev.raftd.server.kv.KvStore;
+import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.mvcc.ValuePlace;
+import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
+import dev.raftd.server.repair.MemberSite;
+import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.LogSalvage;
-import java.util.Set;
 import dev.raftd.server.storage.LogSalvage.ValidSnapshot;
+import dev.raftd.server.storage.SourceFile;
+import dev.raftd.server.storage.StoppedMember;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /// Combines the newest valid snapshot and the valid entries of several data directories into the longest log that [LogProof] proves.
 /// Changes no directory. Confined to one thread.

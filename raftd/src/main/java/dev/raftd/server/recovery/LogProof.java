@@ -1,18 +1,19 @@
 package dev.raftd.server.recovery;
 
-import org.jspecify.annotations.Nullable;
-import dev.raftd.raftpb.HardState;
-import java.util.Objects;
-import org.jspecify.annotations.NullMarked;
-import java.util.NavigableMap;
-import dev.raftd.server.storage.LogRecord;
-import java.util.Map;
-import java.util.ArrayList;
 import dev.raftd.raftpb.Entry;
-import java.util.TreeMap;
-import java.util.List;
+import dev.raftd.raftpb.HardState;
 import dev.raftd.raftpb.SnapshotMetadata;
+import dev.raftd.server.storage.LogRecord;
 import dev.raftd.server.storage.LogSalvage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
 /// Derives from fragments of several logs which term the cluster's log has at each index. No IO. Confined to one thread.
 ///
 /// A damaged log also contains entries that were replaced, and the damage may hide their replacement. So an entry counts only if these

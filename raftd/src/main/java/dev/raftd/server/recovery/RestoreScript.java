@@ -1,8 +1,8 @@
 package dev.raftd.server.recovery;
 
-import java.util.Comparator;
 import dev.raftd.api.QuotedText;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

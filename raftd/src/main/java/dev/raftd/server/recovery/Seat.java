@@ -1,7 +1,6 @@
 package dev.raftd.server.recovery;
 
 import dev.raftd.api.Evidence;
-import java.util.stream.Stream;
 import dev.raftd.api.Member;
 import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.repair.PeerState;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The place of one member in the operator's deployment. It stays the same when self-repair gives the member a new id.
 ///

@@ -1,7 +1,7 @@
 package dev.raftd.server.recovery;
 
-import dev.raftd.server.storage.AddressFiles;
 import dev.raftd.raftpb.ConfState;
+import dev.raftd.server.storage.AddressFiles;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.DataDirRewrite;
 import dev.raftd.server.storage.Disk;

@@ -1,8 +1,8 @@
 package dev.raftd.server.repair;
 
-import java.util.Comparator;
 import dev.raftd.server.kv.Ancestry.Tenure;
 import dev.raftd.server.kv.StoreState;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package dev.raftd.server.restore;
 
-import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.raftpb.Entry;
+import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.archive.ArchivedChunk;
 import dev.raftd.server.archive.ArchivedEntry;
 import dev.raftd.server.archive.ArchivedSnapshot;

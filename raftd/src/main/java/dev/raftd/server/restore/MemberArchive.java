@@ -1,7 +1,6 @@
 package dev.raftd.server.restore;
 
 import dev.raftd.api.AcceptedArchive;
-import dev.raftd.server.archive.MissingPast;
 import dev.raftd.api.ArchiveProgress;
 import dev.raftd.api.ArchiveReport;
 import dev.raftd.api.Bytes;
@@ -10,6 +9,7 @@ import dev.raftd.server.archive.ArchiveSource;
 import dev.raftd.server.archive.ArchiveTarget;
 import dev.raftd.server.archive.ArchivedTimeline;
 import dev.raftd.server.archive.Descent;
+import dev.raftd.server.archive.MissingPast;
 import dev.raftd.server.archive.RestorableRange;
 import dev.raftd.server.archive.TimelineTree;
 import dev.raftd.server.archive.TimelineTree.Ancestor;

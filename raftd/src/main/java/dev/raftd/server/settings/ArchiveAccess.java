@@ -1,12 +1,12 @@
 package dev.raftd.server.settings;
 
-import dev.raftd.server.archive.S3PodIdentity;
-import dev.raftd.server.archive.S3Proxies;
 import static dev.raftd.server.settings.SettingTable.*;
 
 import dev.raftd.server.archive.ArchiveTarget;
 import dev.raftd.server.archive.DirectoryTarget;
 import dev.raftd.server.archive.S3Credentials;
+import dev.raftd.server.archive.S3PodIdentity;
+import dev.raftd.server.archive.S3Proxies;
 import dev.raftd.server.archive.S3Settings;
 import dev.raftd.server.archive.S3Target;
 import dev.raftd.server.archive.S3WebIdentity;

@@ -1,13 +1,14 @@
 package dev.raftd.server.sim;
 
-import java.util.Objects;
-import java.io.IOException;
 import dev.raftd.server.recovery.LogAssembly;
-import dev.raftd.server.storage.Disk;
 import dev.raftd.server.recovery.RecoveryException;
-import org.jspecify.annotations.NullMarked;
-import java.util.List;
 import dev.raftd.server.storage.DataDir;
+import dev.raftd.server.storage.Disk;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+
 /// Runs `raftd recover assemble` on copies of the disks from the end of the faults, when the logs differ most.
 @NullMarked
 final class AssemblyCheck {

@@ -1,6 +1,5 @@
 package dev.raftd.server.startup;
 
-import java.util.Optional;
 import dev.raftd.api.ArchiveProgress;
 import dev.raftd.server.follow.SourceException;
 import dev.raftd.server.kv.FollowState;
@@ -21,6 +20,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;

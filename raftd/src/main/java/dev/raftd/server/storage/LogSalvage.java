@@ -1,16 +1,17 @@
 package dev.raftd.server.storage;
 
-import org.jspecify.annotations.NullMarked;
-import java.util.Comparator;
 import dev.raftd.raftpb.Entry;
-import java.util.function.Consumer;
-import java.io.IOException;
-import java.util.List;
-import dev.raftd.raftpb.SnapshotMetadata;
-import org.jspecify.annotations.Nullable;
 import dev.raftd.raftpb.EntryType;
-import java.util.ArrayList;
+import dev.raftd.raftpb.SnapshotMetadata;
 import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
 /// Reads every valid record and snapshot of a data directory, also after damage. A record's checksum covers its position, so a record is
 /// found even if its batch or segment has no valid header. Changes nothing. Confined to one thread.
 @NullMarked

@@ -1,12 +1,12 @@
 package dev.raftd.server.transport;
 
-import java.util.function.DoubleConsumer;
 import dev.raftd.api.Evidence.Descriptors;
 import dev.raftd.server.inspect.OpenFiles;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.DoubleConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A connection for [EchoRequest]s. It is opened on demand, and closed after a failure. One thread sends the requests; any thread may

@@ -1,18 +1,19 @@
 package dev.raftd.server.transport;
 
-import io.netty.buffer.ByteBuf;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import dev.raftd.api.ApiJson;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import dev.raftd.api.Problem;
-import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http.FullHttpResponse;
-import io.netty.handler.codec.http.HttpHeaderValues;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import dev.raftd.api.ApiJson;
+import dev.raftd.api.Problem;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
 import org.jspecify.annotations.NullMarked;
+
 /// Builds the responses of the peer port. Each one ends its connection.
 @NullMarked
 final class PeerResponses {

@@ -1,10 +1,10 @@
 package dev.raftd.server.archive;
 
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.BackupStatus;
 import dev.raftd.api.BackupStatus.LostRevisions;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,25 +1,26 @@
 package dev.raftd.server.archive;
 
-import org.junit.jupiter.api.io.TempDir;
-import dev.raftd.server.restore.MemberArchive;
-import java.time.Duration;
-import dev.raftd.server.storage.RealDisk;
-import dev.raftd.server.memory.SpareStore;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import dev.raftd.api.BackupStatus;
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.raftd.api.ArchiveReport.ArchiveProblem;
-import dev.raftd.server.restore.ClusterPosition;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import java.io.IOException;
-import dev.raftd.server.archive.ArchiveSource.AppliedState;
-import java.nio.file.Path;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import dev.raftd.api.ArchiveReport.ArchiveProblem;
+import dev.raftd.api.BackupStatus;
+import dev.raftd.server.archive.ArchiveSource.AppliedState;
+import dev.raftd.server.memory.SpareStore;
+import dev.raftd.server.restore.ClusterPosition;
+import dev.raftd.server.restore.MemberArchive;
+import dev.raftd.server.storage.RealDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The target loses all or a part of an archive that holds `a`.
 final class MissingPastTest extends ArchiverFixture {

@@ -1,10 +1,12 @@
 package dev.raftd.server.archive;
 
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
 /// The choice of a proxy, without any connection.
 final class S3ProxiesTest {
     @ParameterizedTest

@@ -1,6 +1,5 @@
 package dev.raftd.server.follow;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
@@ -25,6 +24,7 @@ import dev.raftd.server.reply.Result;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The cases of forwarding and of a switch that the simulation's source does not have.

@@ -1,15 +1,16 @@
 package dev.raftd.server.recovery;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.api.RecoveryAdvice;
 import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.repair.MemberSite;
-import org.junit.jupiter.params.ParameterizedTest;
 import java.util.List;
-import dev.raftd.api.RecoveryAdvice;
 import java.util.Map;
-import java.util.stream.IntStream;
-import org.junit.jupiter.params.provider.CsvSource;
 import java.util.Set;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class CopyLossRulesTest {
     private static final MemberLaunch LAUNCH = new MemberLaunch(false, "1", Map.of(), "t", MemberLaunch.S3Access.NONE);

@@ -1,16 +1,18 @@
 package dev.raftd.server.recovery;
 
-import dev.raftd.server.sim.SimDisk;
-import java.util.Arrays;
-import java.util.stream.Collectors;
-import java.util.List;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.raftd.raftpb.ConfState;
+import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.RangeQuery;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.sim.SimDisk;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import dev.raftd.server.kv.KeyRange;
-import dev.raftd.raftpb.ConfState;
+
 class LogAssemblyTest {
     private List<String> loss;
 

@@ -1,6 +1,5 @@
 package dev.raftd.server.recovery;
 
-import java.util.Arrays;
 import dev.raftd.api.Bytes;
 import dev.raftd.raftpb.Codec;
 import dev.raftd.raftpb.ConfChange;
@@ -26,6 +25,7 @@ import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.SnapshotWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// Builds the data directory of a stopped member, using the daemon's own classes.

@@ -1,7 +1,5 @@
 package dev.raftd.server.replica;
 
-import java.util.StringJoiner;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
@@ -15,6 +13,8 @@ import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.Proposal;
 import dev.raftd.server.kv.ProposalOrigin;
 import dev.raftd.server.kv.Write;
+import java.time.Duration;
+import java.util.StringJoiner;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

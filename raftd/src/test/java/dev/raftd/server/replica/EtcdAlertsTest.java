@@ -1,20 +1,21 @@
 package dev.raftd.server.replica;
 
-import java.util.List;
-import io.prometheus.metrics.model.snapshots.DataPointSnapshot;
-import dev.raftd.api.WriteResponse;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.CsvSource;
+
+import dev.raftd.api.WriteResponse;
+import dev.raftd.server.reply.Result;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBucket;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.DataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
-import dev.raftd.server.reply.Result;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The replica's metrics cross the thresholds of etcd's alert rules exactly when their conditions hold.
 /// EtcdMetricsTest covers etcd's names.

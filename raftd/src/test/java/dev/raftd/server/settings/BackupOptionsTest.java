@@ -1,10 +1,10 @@
 package dev.raftd.server.settings;
 
-import dev.raftd.server.archive.S3PodIdentity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.server.archive.ArchiveSettings;
+import dev.raftd.server.archive.S3PodIdentity;
 import dev.raftd.server.process.UsageException;
 import io.minio.Http;
 import java.net.URI;

@@ -1,11 +1,11 @@
 package dev.raftd.server.sim;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LifeCycleSimulationTest {
     private static final int SEEDS = Boolean.getBoolean("full") ? 64 : 24;

@@ -1,15 +1,15 @@
 package dev.raftd.server.source;
 
-import dev.raftd.server.tls.PortTls;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.raftd.server.follow.SourceMember;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.raftd.server.follow.SourceMember;
+import dev.raftd.server.tls.PortTls;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class SourceMetricsTest {
     /// Two streams have used another listen URL.

@@ -1,9 +1,5 @@
 package dev.raftd.server.transport;
 
-import org.junit.jupiter.api.Timeout;
-import java.net.ServerSocket;
-import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
-import java.net.InetAddress;
 import static dev.raftd.server.transport.HttpTransportTest.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.DOUBLE;
@@ -17,7 +13,10 @@ import dev.raftd.raftpb.Snapshot;
 import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.TestPorts;
 import dev.raftd.server.replica.Transport.Snapshots;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// The evidence that a member reports about its connections.
 class LinkEvidenceTest {
