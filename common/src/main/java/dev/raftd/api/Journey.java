@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.raftd.api.JourneyPart.JourneyStage;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The path of one entry through the cluster, on a single time axis: the leader's clock.
@@ -34,6 +35,12 @@ public record Journey(long index, long term, String type, @Nullable String text,
     /// A copy without the entry's description, which contains a key and a value.
     public Journey withoutText() {
         return new Journey(index, term, type, null, leader, startMicros, totalNanos, members, critical, quorum, missing, notes);
+    }
+
+    /// A copy with further notes.
+    public Journey withNotes(List<String> more) {
+        return new Journey(index, term, type, text, leader, startMicros, totalNanos, members, critical, quorum, missing,
+                Stream.concat(notes.stream(), more.stream()).toList());
     }
 
     /// Offset of a member's clock from the leader's.

@@ -3,6 +3,7 @@ package dev.raftd.api;
 /// The API's paths and headers.
 ///
 ///     PUT    /v1/kv/{key}               PutRequest            -> WriteResponse     ?ifRevision=R
+///     PUT    /v1/propose/{key}          PutRequest            -> ProposeResponse
 ///     DELETE /v1/kv/{key}                                     -> WriteResponse     ?ifRevision=R
 ///     GET    /v1/kv/{key}                                     -> GetResponse       ?serializable=true&revision=R&raw
 ///     GET    /v1/kv                                           -> RangeResponse     ?prefix=P&limit=N&page=NEXT&serializable=true
@@ -38,6 +39,7 @@ package dev.raftd.api;
 ///     GET    /v1/authors                                      -> ChangeAuthors     ?key=K, &local=true: only this member
 ///     GET    /v1/limits                 the limits on clients and prefixes; PUT and DELETE change one
 ///     GET    /v1/log                                          -> LogResponse       ?from=I&to=J&limit=N
+///     GET    /v1/log/overwritten                              -> OverwrittenResponse
 ///     GET    /v1/journey                                      -> JourneyPart       ?index=I or ?key=K or ?last=true
 ///     GET    /v1/journey/cluster                              -> Journey           likewise, collected from all members
 ///     GET    /v1/ready                                        -> ReadyResponse     ?last=N
@@ -65,6 +67,7 @@ package dev.raftd.api;
 /// other members may GET `/v1/live`, `/v1/status`, `/v1/incidents`, `/v1/journey` and `/v1/journey/*`.
 public final class Paths {
     public static final String KV = "/v1/kv";
+    public static final String PROPOSE = "/v1/propose";
     public static final String HISTORY = "/v1/history";
     public static final String TXN = "/v1/txn";
     public static final String COMPACT = "/v1/compact";
@@ -101,6 +104,7 @@ public final class Paths {
     public static final String KEYS = "keys";
     public static final String PROCESS_LOG = "/v1/process-log";
     public static final String LOG = "/v1/log";
+    public static final String OVERWRITTEN = "/v1/log/overwritten";
     public static final String JOURNEY = "/v1/journey";
     public static final String JOURNEY_CLUSTER = "/v1/journey/cluster";
     public static final String READY = "/v1/ready";

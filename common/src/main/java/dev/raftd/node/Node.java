@@ -89,7 +89,9 @@ public final class Node {
         while (nowNanos - nextTickNanos >= 0 && ticks < config.catchUpTicksMax()) {
             nextTickNanos += config.tickNanos();
             ticks++;
-            raft.tick();
+            if (!handler.holdsClock()) {
+                raft.tick();
+            }
             handler.ticked();
         }
         if (nowNanos - nextTickNanos >= 0) {

@@ -10,6 +10,11 @@ public interface ReadyHandler {
     /// Called after each tick.
     void ticked();
 
+    /// Whether the core misses the next tick, as if its clock stood still. [#ticked] is called in any case.
+    default boolean holdsClock() {
+        return false;
+    }
+
     /// Called once per turn, after events and ticks and before Readys, to propose pending writes.
     void beforeReadys();
 

@@ -71,7 +71,7 @@ public enum CauseCode {
 
     // a copy of another cluster
     SOURCE_FENCED("make sure that the source runs and that the copy has a quorum and reaches it, and the copy clears the fence of an "
-            + "unfinished switch by itself; only after stopping all members of the copy for good, run 'etcdctl alarm disarm' on the source "
+            + "unfinished switch by itself; only after stopping all members of the copy for good, run 'raftctl alarm disarm --force' on the source "
             + "instead, which drops any write that the copy has accepted"),
     COPY_STOPPED("keep its data, and start a new copy in other directories; or run 'raftctl follow promote' if the source is lost"),
     SOURCE_IN_USE("move the remaining clients to this cluster, stop all members of the source, and run 'raftctl follow finish'"),

@@ -20,7 +20,7 @@ record CopyTrouble(ClusterState state) {
             + "or free disk space; or delete keys and compact on the source, because a copy refuses both";
     private static final String LAG_NEXT = "check the network to the source, and the disks and the CPU of the copy; "
             + "it must catch up before the source compacts the missing revisions";
-    private static final String DISARM = "etcdctl alarm disarm";
+    private static final String DISARM = "alarm disarm";
     private static final Set<CauseCode> NO_QUORUM = Set.of(CauseCode.MAJORITY_LOST, CauseCode.QUORUM_LOST);
 
     Diagnosis addTo(Diagnosis original) {
@@ -157,7 +157,7 @@ record CopyTrouble(ClusterState state) {
             return cause;
         }
         String next = (cause.code() == CauseCode.STORE_FULL ? FULL_NEXT : FILLING_NEXT)
-                + (cause.next().contains(DISARM) ? "; then clear the copy's alarm: " + DISARM : "");
+                + (cause.next().contains(DISARM) ? "; then clear the copy's alarm: raftctl " + DISARM : "");
         return new Cause(cause.code(), cause.member(), cause.sentence(), next, cause.evidence(), cause.delayMillis());
     }
 }

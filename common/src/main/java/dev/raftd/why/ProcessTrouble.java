@@ -1,5 +1,6 @@
 package dev.raftd.why;
 
+import dev.raftd.api.StatusResponse;
 import dev.raftd.MemberIds;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.ErrorCode;
@@ -35,7 +36,7 @@ final class ProcessTrouble {
     static Optional<Cause> of(Evidence e) {
         return notServing(e).or(() -> fullDisk(e)).or(() -> DescriptorTrouble.own(e)).or(() -> repeatedPauses(e)).or(() -> starved(e))
                 .or(() -> loop(e))
-                .or(() -> stalledDisk(e));
+                .or(() -> unapplied(e)).or(() -> stalledDisk(e));
     }
 
     private static Optional<Cause> notServing(Evidence e) {
@@ -148,6 +149,18 @@ final class ProcessTrouble {
                 ? Optional.of(Cause.of(CauseCode.MAILBOX_FULL, e.id(), name + "'s mailbox is full, so it drops messages",
                         name + ": " + loop.queued() + " events are queued for its raft loop"))
                 : Optional.empty();
+    }
+
+    /// A member applies entries in the turn in which the core hands them out, so none are pending when it reports its status.
+    private static Optional<Cause> unapplied(Evidence e) {
+        if (e.status() == null || e.status().log().applying() <= e.status().log().applied()) {
+            return Optional.empty();
+        }
+        StatusResponse.RaftLogStatus log = e.status().log();
+        String name = MemberIds.member(e.id());
+        return Optional.of(Cause.of(CauseCode.APPLY_STUCK, e.id(),
+                name + " stores and commits entries, but has stopped applying them at " + log.applied(),
+                name + ": committed=" + log.committed() + " applying=" + log.applying() + " applied=" + log.applied()));
     }
 
     private static Optional<Cause> stalledDisk(Evidence e) {

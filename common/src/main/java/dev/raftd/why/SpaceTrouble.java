@@ -160,7 +160,7 @@ final class SpaceTrouble {
             case Capacity.DISK -> "free space on the members' disks ('raftctl status' shows the fullest)";
             default -> "raise --quota on all members";
         } + (full != null && full.next().contains("alarm disarm")
-                ? "; then " + (compacts ? "" : "compact, and ") + "clear the alarm: etcdctl alarm disarm"
+                ? "; then " + (compacts ? "" : "compact, and ") + "clear the alarm: raftctl alarm disarm"
                 : "");
     }
 

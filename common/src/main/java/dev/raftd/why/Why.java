@@ -121,6 +121,13 @@ public final class Why {
         };
     }
 
+    /// The id of the current leader, whether it answered or not; 0 if none is known.
+    public static long leader(ClusterEvidence survey) {
+        ClusterState state = new ClusterState(survey);
+        Evidence leader = state.leader();
+        return leader != null ? leader.id() : state.reportedLeader().map(ReportedLeader::id).orElse(0L);
+    }
+
     /// A leader that is known only from its followers; empty if a leader answered or none is known.
     public static Optional<ReportedLeader> reportedLeader(ClusterEvidence survey) {
         ClusterState state = new ClusterState(survey);

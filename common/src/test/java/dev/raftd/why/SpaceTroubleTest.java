@@ -101,8 +101,8 @@ final class SpaceTroubleTest {
     void adviceToCompactIsGivenOnce() {
         usedMib = 7_900;
         oldMib = 5_000;
-        full = new Alarm("store_full", "the NOSPACE alarm is active", "etcdctl alarm disarm");
-        assertThat(only(CauseCode.STORE_FULL).next()).contains("raftctl compact").endsWith("; then clear the alarm: etcdctl alarm disarm");
+        full = new Alarm("store_full", "the NOSPACE alarm is active", "raftctl alarm disarm");
+        assertThat(only(CauseCode.STORE_FULL).next()).contains("raftctl compact").endsWith("; then clear the alarm: raftctl alarm disarm");
     }
 
     @Test

@@ -136,6 +136,7 @@ public final class Raftd implements StartHost.Attempt {
         Replica replica = requireNonNull(loaded).parts.replica;
         startPortsAndThreads(requireNonNull(opened), loaded);
         replica.recovered().join();
+        DevControl.startIfEnabled(replica);
         return replica.view().store();
     }
 

@@ -38,6 +38,7 @@ public final class AdminRoutes {
                 Route.get(Paths.AUTHORS, "authors", Access.KEYS, clients::authors).alsoFor(ListenerRole.PEERS),
                 Route.get(Paths.PROCESS_LOG, "process_log", Access.ROOT, health::processLog),
                 Route.get(Paths.LOG, "log", Access.ROOT, inspect::log),
+                Route.get(Paths.OVERWRITTEN, "log_overwritten", Access.IDENTITY, inspect::overwritten),
                 Route.get(Paths.JOURNEY, "journey", Access.ROOT, journeys::part).alsoFor(ListenerRole.PEERS),
                 Route.get(Paths.JOURNEY_CLUSTER, "journey_cluster", Access.ROOT, journeys::whole),
                 Route.get(Paths.READY, "ready", Access.ROOT, inspect::readys),

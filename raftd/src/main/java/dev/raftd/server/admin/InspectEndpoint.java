@@ -5,6 +5,7 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.IncidentsResponse;
 import dev.raftd.api.LogResponse;
+import dev.raftd.api.OverwrittenResponse;
 import dev.raftd.api.Paths;
 import dev.raftd.api.ReadyResponse;
 import dev.raftd.api.StatusResponse;
@@ -32,6 +33,7 @@ final class InspectEndpoint {
     /// Limits the CPU time spent on reading and formatting entries.
     private static final int LOG_READS_MAX = 4;
 
+    private final ObjectWriter overwrittenWriter = JsonBodies.writer(OverwrittenResponse.class);
     private final ObjectWriter statusWriter = JsonBodies.writer(StatusResponse.class);
     private final ObjectWriter evidenceWriter = JsonBodies.writer(Evidence.class);
     private final ObjectWriter incidentsWriter = JsonBodies.writer(IncidentsResponse.class);
@@ -84,6 +86,11 @@ final class InspectEndpoint {
         gate.inspection().incidents(exchange.caller(), query.number("since", 0, 0), withKeys(query),
                 exchange.reply((IncidentsResponse response) -> exchange
                         .encode(JsonBodies.MEDIA_TYPE, () -> JsonBodies.bytes(incidentsWriter, response))));
+    }
+
+    void overwritten(ClientRequest request, Exchange exchange) throws BadRequestException {
+        request.query();
+        gate.inspection().overwritten(exchange.caller(), exchange.reply(overwrittenWriter));
     }
 
     void log(ClientRequest request, Exchange exchange) throws BadRequestException {

@@ -31,7 +31,7 @@ final class EtcdErrors {
     static final GrpcStatus SPACE_EXCEEDED = status(GrpcCode.RESOURCE_EXHAUSTED, "mvcc: database space exceeded");
     static final GrpcStatus TOO_MANY_REQUESTS = GrpcStatus.TOO_MANY_REQUESTS;
     static final GrpcStatus TOO_MANY_ALARMS = new GrpcStatus(GrpcCode.RESOURCE_EXHAUSTED,
-            "raftd: too many alarms are active; clear them: etcdctl alarm disarm");
+            "raftd: too many alarms are active; clear them: raftctl alarm disarm");
     static final GrpcStatus MEMBER_NOT_FOUND = status(GrpcCode.NOT_FOUND, "member not found");
     static final GrpcStatus MEMBER_EXISTS = status(GrpcCode.FAILED_PRECONDITION, "member ID already exist");
     static final GrpcStatus PEER_URL_EXISTS = status(GrpcCode.FAILED_PRECONDITION, "Peer URLs already exists");

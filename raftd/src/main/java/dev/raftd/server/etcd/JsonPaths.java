@@ -22,7 +22,7 @@ final class JsonPaths {
         auth();
         // raftctl needs these for users with a password or a certificate, which /v3 does not accept
         for (String path : List.of("kv/range", "kv/put", "kv/deleterange", "kv/txn", "lease/grant", "lease/timetolive", "lease/leases",
-                "cluster/member/list", "maintenance/status")) {
+                "cluster/member/list", "maintenance/status", "maintenance/alarm")) {
             all.put(Paths.ETCD + path, Objects.requireNonNull(all.get("/v3/" + path)));
         }
     }

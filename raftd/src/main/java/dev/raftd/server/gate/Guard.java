@@ -3,6 +3,7 @@ package dev.raftd.server.gate;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Limit;
+import dev.raftd.raft.EntryId;
 import dev.raftd.server.auth.Digests;
 import dev.raftd.server.fair.WriteTurns;
 import dev.raftd.server.follow.CopyDriver;
@@ -172,7 +173,7 @@ final class Guard {
     void write(Caller caller, Command command, @Nullable RequestId requestId, Reply<CommandResult> reply) {
         Reply<CommandResult> admitted = withinLimits(caller, command, reply);
         if (admitted != null) {
-            writeAdmitted(caller, command, requestId, admitted);
+            writeAdmitted(new GuardedWrite(caller, new Action.Run(command), requestId, null, admitted));
         }
     }
 
@@ -182,31 +183,34 @@ final class Guard {
         return mayBeLimited(caller, action) ? limiter.admitWrite(caller.client(), action, caller.usesRate(), reply) : reply;
     }
 
-    private void writeAdmitted(Caller caller, Command command, @Nullable RequestId requestId, Reply<CommandResult> reply) {
-        Action.Run action = new Action.Run(command);
+    private void writeAdmitted(GuardedWrite write) {
         AuthState state = requests.auth();
-        if (Policy.check(caller, action, state) == null) {
-            propose(new GuardedWrite(caller, action, requestId, reply), state, 1);
+        if (Policy.check(write.caller, write.action, state) == null) {
+            propose(write, state, 1);
         } else {
-            onlyAfterCatchingUp(reply, () -> checkAndPropose(new GuardedWrite(caller, action, requestId, reply), 1));
+            onlyAfterCatchingUp(write.reply, () -> checkAndPropose(write, 1));
         }
     }
 
     /// Like [#write], but lets other connections go first if the caller's has a backlog.
-    void writeInTurn(Caller caller, Command command, @Nullable RequestId requestId, Reply<CommandResult> reply) {
-        if (turns == null) {
-            write(caller, command, requestId, reply);
-            return;
-        }
+    ///
+    /// @param appended see [Requests#propose]; null for an ordinary write
+    void writeInTurn(Caller caller, Command command, @Nullable RequestId requestId, @Nullable Consumer<EntryId> appended,
+            Reply<CommandResult> reply) {
         Reply<CommandResult> admitted = withinLimits(caller, command, reply);
         if (admitted == null) {
             return;
         }
+        Action.Run action = new Action.Run(command);
+        if (turns == null) {
+            writeAdmitted(new GuardedWrite(caller, action, requestId, appended, admitted));
+            return;
+        }
         turns.submit(caller.connection(), command instanceof Write write ? RequestLimits.sizeBytes(write) : 0,
-                turn -> writeAdmitted(caller, command, requestId, result -> {
+                turn -> writeAdmitted(new GuardedWrite(caller, action, requestId, appended, result -> {
                     turn.end(result instanceof Result.Ok<CommandResult>);
                     admitted.answer(result);
-                }));
+                })));
     }
 
     /// Proposes a command on the member's own authority, whatever the caller may do by now. The audit log still names the caller.
@@ -233,7 +237,8 @@ final class Guard {
                 : null;
     }
 
-    private record GuardedWrite(Caller caller, Action.Run action, @Nullable RequestId requestId, Reply<CommandResult> reply) {}
+    private record GuardedWrite(Caller caller, Action.Run action, @Nullable RequestId requestId, @Nullable Consumer<EntryId> appended,
+            Reply<CommandResult> reply) {}
 
     private void checkAndPropose(GuardedWrite write, int attempt) {
         AuthState state = requests.auth();
@@ -245,19 +250,25 @@ final class Guard {
     /// @param state has allowed the write
     private void propose(GuardedWrite write, AuthState state, int attempt) {
         Requester requester = Objects.requireNonNull(Policy.requester(write.caller, state));
-        requests.write(requester, write.action.command(), scoped(write.requestId, requester), result -> {
+        Reply<CommandResult> checked = result -> {
             AuthRefusal refusal = authRefusal(result);
             if (refusal == null || refusal.missing() == null) {
                 Result<CommandResult> outcome = refusal == null ? result : new Result.Failed<>(AuthFailures.of(refusal));
                 auditor.proposed(write.caller, write.action, outcome);
                 write.reply.answer(withoutHiddenSize(write.caller, outcome));
-            } else if (attempt < ATTEMPTS_MAX && !requester.equals(Policy.requester(write.caller, requests.auth()))) {
+            } else if (write.appended == null && attempt < ATTEMPTS_MAX
+                    && !requester.equals(Policy.requester(write.caller, requests.auth()))) {
                 // users or roles changed while the entry was on its way, which is not the client's fault
                 checkAndPropose(write, attempt + 1);
             } else {
                 refuses(write.caller, write.action, AuthFailures.of(refusal), write.reply);
             }
-        });
+        };
+        if (write.appended == null) {
+            requests.write(requester, write.action.command(), scoped(write.requestId, requester), checked);
+        } else {
+            requests.propose(requester, write.action.command(), write.appended, checked);
+        }
     }
 
     /// A refusal by a quota shows the size of its prefix only to a caller who may read all of it.

@@ -2,6 +2,7 @@ package dev.raftd.server.gate;
 
 import dev.raftd.api.Evidence;
 import dev.raftd.api.IncidentsResponse;
+import dev.raftd.api.OverwrittenResponse;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.server.inspect.Inspection;
 import dev.raftd.server.reply.Reply;
@@ -18,6 +19,10 @@ public final class InspectionGate {
 
     public void status(Caller caller, Reply<StatusResponse> reply) {
         guard.run(caller, Action.Administration.READ_STATUS, reply, requests -> requests.inspection().status(reply));
+    }
+
+    public void overwritten(Caller caller, Reply<OverwrittenResponse> reply) {
+        guard.run(caller, Action.Administration.DIAGNOSE, reply, requests -> requests.inspection().overwritten(reply));
     }
 
     /// See [Inspection#why].

@@ -2,7 +2,9 @@ package dev.raftd.server.gate;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.ProposeResponse;
 import dev.raftd.api.WriteResponse;
+import dev.raftd.raft.EntryId;
 import dev.raftd.server.gate.Meter.MeteredCall;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.Compare;
@@ -29,6 +31,8 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -163,7 +167,7 @@ public final class KeyGate {
         if (isRefused(limits.checkForLog(write), reply)) {
             return;
         }
-        guard.writeInTurn(caller, write, requestId, reply.after((CommandResult done) -> {
+        guard.writeInTurn(caller, write, requestId, null, reply.after((CommandResult done) -> {
             if (done.result() instanceof WriteResult.DeferredRead) {
                 // taken before the next entries are applied, because one of them may compact the data
                 answer(guard.store(), write, loop, call, reply, () -> done);
@@ -249,10 +253,28 @@ public final class KeyGate {
 
     /// Writes a single key. Fails if the write's condition does not hold.
     public void write(Caller caller, KeyWrite write, @Nullable RequestId requestId, Reply<WriteResponse> reply) {
+        writeKey(caller, write, requestId, null, reply);
+    }
+
+    /// Writes a single key, but answers as soon as its entry is in this member's log. Limits, accounts and the audit log follow the write
+    /// to its end.
+    public void propose(Caller caller, KeyWrite write, Reply<ProposeResponse> reply) {
+        AtomicBoolean isAnswered = new AtomicBoolean();
+        Reply<ProposeResponse> first = result -> {
+            if (!isAnswered.getAndSet(true)) {
+                reply.answer(result);
+            }
+        };
+        writeKey(caller, write, null, entry -> first.ok(new ProposeResponse(entry.index(), entry.term())),
+                first.after((WriteResponse done) -> first.ok(new ProposeResponse(done.index(), done.term()))));
+    }
+
+    private void writeKey(Caller caller, KeyWrite write, @Nullable RequestId requestId, @Nullable Consumer<EntryId> appended,
+            Reply<WriteResponse> reply) {
         Write command = write.command();
         Reply<CommandResult> converted = guard.meter().write(caller, command).until(new KeyWriteReply(reply), KeyGate::end);
         if (!isRefused(limits.checkForLog(write), converted)) {
-            guard.writeInTurn(caller, command, requestId,
+            guard.writeInTurn(caller, command, requestId, appended,
                     converted.after((CommandResult done) -> converted.ok(done.complete(guard::store))));
         }
     }

@@ -53,11 +53,11 @@ public final class LeaseGate {
         }
         Command.GrantLease grant = new Command.GrantLease(id == 0 ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : id,
                 Math.max(ttlSeconds, guard.leaseSecondsMin()));
-        guard.writeInTurn(caller, grant, null, reply.after(done -> reply.ok(new Grant(grant.id(), grant.ttlSeconds(), done))));
+        guard.writeInTurn(caller, grant, null, null, reply.after(done -> reply.ok(new Grant(grant.id(), grant.ttlSeconds(), done))));
     }
 
     public void revoke(Caller caller, long id, Reply<CommandResult> reply) {
-        guard.writeInTurn(caller, new Command.RevokeLease(id), null, guard.meter().write(caller).until(reply, KeyGate::end));
+        guard.writeInTurn(caller, new Command.RevokeLease(id), null, null, guard.meter().write(caller).until(reply, KeyGate::end));
     }
 
     /// Answers with null if the lease does not exist.

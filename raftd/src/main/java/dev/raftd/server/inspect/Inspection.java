@@ -6,6 +6,7 @@ import dev.raftd.api.IncidentsResponse;
 import dev.raftd.api.JourneyPart;
 import dev.raftd.api.LiveFrame;
 import dev.raftd.api.LogResponse;
+import dev.raftd.api.OverwrittenResponse;
 import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.recording.SavedRing;
@@ -32,6 +33,9 @@ public interface Inspection {
     /// @param to    the last index, 0 for the last available one
     /// @param limit maximum number of entries
     void log(long from, long to, int limit, Reply<LogResponse> reply);
+
+    /// The entries that later leaders have removed from this member's log.
+    void overwritten(Reply<OverwrittenResponse> reply);
 
     /// This member's part of an entry's journey.
     void journey(EntrySelector selector, Reply<JourneyPart> reply);

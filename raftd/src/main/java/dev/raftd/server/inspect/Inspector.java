@@ -1,5 +1,6 @@
 package dev.raftd.server.inspect;
 
+import dev.raftd.api.OverwrittenResponse;
 import dev.raftd.InvariantError;
 import dev.raftd.MemberIds;
 import dev.raftd.api.BackupStatus;
@@ -229,6 +230,11 @@ public final class Inspector implements Inspection {
             LogReader.LogRange range = log.range(raft, from, to, limit);
             background.execute(() -> reply.answer(read(range)));
         }, reply);
+    }
+
+    @Override
+    public void overwritten(Reply<OverwrittenResponse> reply) {
+        runOnLoop(raft -> reply.ok(instruments.overwritten().report(raft::term)), reply);
     }
 
     /// A read error only affects this request; the member halts when the raft loop needs the entry.

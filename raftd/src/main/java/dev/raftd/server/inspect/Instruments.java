@@ -11,5 +11,5 @@ import org.jspecify.annotations.Nullable;
 /// @param readys   the most recent Readys
 /// @param recorder null if recording is disabled
 public record Instruments(Counters counters, Alarms alarms, Traffic traffic, LoopMonitor loop, ProcessStalls stalls, ReadyRing readys,
-        JourneyRecorder journeys,
+        JourneyRecorder journeys, OverwrittenEntries overwritten,
         @Nullable FlightRecorder recorder) {}

@@ -7,6 +7,7 @@ import dev.raftd.api.Limit;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.node.Event;
+import dev.raftd.raft.EntryId;
 import dev.raftd.raft.RawNode;
 import dev.raftd.server.inspect.Counters;
 import dev.raftd.server.inspect.Inspection;
@@ -88,7 +89,7 @@ final class ClientRequests implements Requests {
     @Override
     public void write(Requester requester, Command command, @Nullable RequestId requestId, Reply<CommandResult> reply) {
         if (!isCopy() || !command.changesData()) {
-            propose(requester, command, requestId, reply);
+            propose(requester, command, requestId, null, reply);
             return;
         }
         // keeps refused commands out of the log; the read covers a change of the phase that this member has not applied yet
@@ -100,7 +101,7 @@ final class ClientRequests implements Requests {
             } else if (isCopy()) {
                 reply.failed(KeyWriteReply.READ_ONLY);
             } else {
-                propose(requester, command, requestId, reply);
+                propose(requester, command, requestId, null, reply);
             }
         }));
     }
@@ -116,7 +117,17 @@ final class ClientRequests implements Requests {
         return processor.view().store().isCopy();
     }
 
-    private void propose(Requester requester, Command command, @Nullable RequestId requestId, Reply<CommandResult> reply) {
+    @Override
+    public void propose(Requester requester, Command command, Consumer<EntryId> appended, Reply<CommandResult> reply) {
+        if (isCopy()) {
+            reply.failed(KeyWriteReply.READ_ONLY);
+        } else {
+            propose(requester, command, null, appended, reply);
+        }
+    }
+
+    private void propose(Requester requester, Command command, @Nullable RequestId requestId, @Nullable Consumer<EntryId> appended,
+            Reply<CommandResult> reply) {
         if (refused(reply)) {
             return;
         }
@@ -149,7 +160,8 @@ final class ClientRequests implements Requests {
         }
         Reply<CommandResult> admitted = limiter.admitWrite(data.length, timed(withAlarm));
         if (admitted != null) {
-            offer(new Event.LoopAction(raft -> processor.writeAtLevel(level, data, admitted, receivedNanos), data.length), admitted);
+            Reply<CommandResult> pending = appended == null ? admitted : new Proposals.ReportingAppend(appended, admitted);
+            offer(new Event.LoopAction(raft -> processor.writeAtLevel(level, data, pending, receivedNanos), data.length), admitted);
         }
     }
 

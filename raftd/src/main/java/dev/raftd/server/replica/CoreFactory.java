@@ -13,6 +13,7 @@ import dev.raftd.server.inspect.Alarms;
 import dev.raftd.server.inspect.Counters;
 import dev.raftd.server.inspect.Instruments;
 import dev.raftd.server.inspect.LoopMonitor;
+import dev.raftd.server.inspect.OverwrittenEntries;
 import dev.raftd.server.inspect.ProcessStalls;
 import dev.raftd.server.inspect.Traffic;
 import dev.raftd.server.journey.JourneyRecorder;
@@ -29,6 +30,7 @@ record CoreFactory(ReplicaConfig config, LongSupplier nanoTime) {
                 new LoopMonitor(config.timing().tickNanos(), config.timing().electionNanos(), nanoTime), new ProcessStalls(),
                 new ReadyRing(config.self().id(), limits.readys().count(), limits.readys().bytes(), CommandText::of),
                 new JourneyRecorder(config.self().id(), config.recording().journeyEntries(), commit, nanoTime),
+                new OverwrittenEntries(config.self().id()),
                 recorder(recording));
     }
 

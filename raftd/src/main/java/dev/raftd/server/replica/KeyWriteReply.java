@@ -78,7 +78,7 @@ public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<Command
             case INDEX_FULL -> Failure.notApplied(ErrorCode.STORE_FULL,
                     "the index of the store has reached its limit in the heap of a member; " + INDEX_FULL_NEXT);
             case SPACE_ALARM -> Failure.notApplied(ErrorCode.STORE_FULL,
-                    "the NOSPACE alarm is active; once there is space, clear it: etcdctl alarm disarm");
+                    "the NOSPACE alarm is active; once there is space, clear it: raftctl alarm disarm");
             case PREFIX_QUOTA -> Failure.notApplied(ErrorCode.QUOTA_EXCEEDED, quotaDetail(refused.quota()));
             case LIMIT_NOT_FOUND -> Failure.notApplied(ErrorCode.LIMIT_NOT_FOUND, "the client or prefix has no limit");
             case TOO_MANY_LIMITS -> Failure.notApplied(ErrorCode.INVALID_ARGUMENT,
@@ -90,7 +90,7 @@ public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<Command
                     "the transaction's comparisons cover more than 1000000 keys (100000 at format level 2) or 32 MB of values; "
                             + "compare fewer keys");
             case TOO_MANY_ALARMS ->
-                Failure.notApplied(ErrorCode.INVALID_ARGUMENT, "too many alarms are active; clear them: etcdctl alarm disarm");
+                Failure.notApplied(ErrorCode.INVALID_ARGUMENT, "too many alarms are active; clear them: raftctl alarm disarm");
             case TOO_MANY_IDEMPOTENCY_KEYS -> Failure.notApplied(ErrorCode.INVALID_ARGUMENT,
                     "too many recent Idempotency-Keys collide with this one; retry with a new key, or use a session");
             case AUTH -> AuthFailures.of(Objects.requireNonNull(refused.auth()));

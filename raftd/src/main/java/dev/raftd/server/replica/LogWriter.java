@@ -72,6 +72,9 @@ final class LogWriter {
         /// Makes everything before it durable, including the commit index.
         record Sync() implements StorageWork {}
 
+        /// Syncs even if nothing was written; see [InjectedFaults].
+        record IdleSync() implements StorageWork {}
+
         /// Only wakes up the log writer.
         record Wake() implements StorageWork {}
 
@@ -122,6 +125,7 @@ final class LogWriter {
     private volatile long writesStarted;
     private volatile boolean busy;
     private volatile boolean isAbandoned;
+    private volatile @Nullable Runnable syncDelay;
 
     /// @param pause blocks for the time between two steps of creating a spare segment
     LogWriter(long self, SegmentedLog log, SnapshotFiles snapshots, LogWriterListener listener, Executor background, Runnable pause,
@@ -184,6 +188,15 @@ final class LogWriter {
     /// Syncs the queued commit index without waiting for the next write.
     void enqueueSync() {
         enqueueAndWake(new StorageWork.Sync());
+    }
+
+    void enqueueIdleSync() {
+        enqueueAndWake(new StorageWork.IdleSync());
+    }
+
+    /// See [InjectedFaults#slowDisk].
+    void delaySyncs(@Nullable Runnable delay) {
+        syncDelay = delay;
     }
 
     /// The highest term that is durable. Any thread.
@@ -366,6 +379,7 @@ final class LogWriter {
         switch (work) {
             case StorageWork.Append w -> append(w.message);
             case StorageWork.Wake w -> {}
+            case StorageWork.IdleSync _ -> trySync(log::sync);
             case StorageWork.Sync _ -> isSyncRequested = true;
             case StorageWork.CompactionMark w -> {
                 // a snapshot installed meanwhile may be newer
@@ -475,6 +489,9 @@ final class LogWriter {
 
     private void timed(Runnable sync) {
         long startNanos = nanoTime.getAsLong();
+        if (syncDelay instanceof Runnable delay) {
+            delay.run();
+        }
         sync.run();
         long endNanos = nanoTime.getAsLong();
         counters.syncs.add(endNanos - startNanos, endNanos);

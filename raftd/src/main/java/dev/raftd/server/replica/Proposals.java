@@ -3,6 +3,7 @@ package dev.raftd.server.replica;
 import dev.raftd.Invariant;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Outcome;
+import dev.raftd.raft.EntryId;
 import dev.raftd.raft.StepResult;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
@@ -15,12 +16,15 @@ import dev.raftd.server.kv.ProposalOrigin;
 import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
+import dev.raftd.server.reply.Result;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Pending writes, from their arrival to their response.
@@ -41,6 +45,14 @@ final class Proposals {
     private static final int BATCH_ENTRIES_MAX = 1_000;
     /// Maximum size of a batch; a larger write is proposed alone.
     private static final long BATCH_BYTES_MAX = 1 << 20;
+
+    /// The reply of a write whose client also learns where it was appended.
+    record ReportingAppend(Consumer<EntryId> appended, Reply<CommandResult> reply) implements Reply<CommandResult> {
+        @Override
+        public void answer(Result<CommandResult> answer) {
+            reply.answer(answer);
+        }
+    }
 
     private static final class PendingWrite extends DeadlineQueue.Item {
         final byte[] data;
@@ -72,6 +84,8 @@ final class Proposals {
     private List<PendingWrite> held = new ArrayList<>();
     private final Map<Long, PendingWrite> bySequence = new HashMap<>();
     private final Map<Long, PendingWrite> byIndex = new HashMap<>();
+    /// The proposed writes that have yet to report their entry, by their data.
+    private final Map<ByteBuffer, ReportingAppend> unreported = new HashMap<>();
     private long lastSequence;
 
     Proposals(long self, long incarnation, Counters counters, JourneyRecorder journeys) {
@@ -194,8 +208,22 @@ final class Proposals {
     }
 
     private void proposed(PendingWrite w) {
+        if (!w.proposed && w.reply instanceof ReportingAppend reporting) {
+            unreported.put(ByteBuffer.wrap(w.data), reporting);
+        }
         w.proposed = true;
         bySequence.put(w.sequence, w);
+    }
+
+    /// Called for the new entries of this member's log. A follower learns the index of a forwarded write only from these.
+    void inLog(List<Entry> entries) {
+        for (int i = 0; i < entries.size() && !unreported.isEmpty(); i++) {
+            Entry e = entries.get(i);
+            ReportingAppend reporting = unreported.remove(ByteBuffer.wrap(e.data()));
+            if (reporting != null) {
+                reporting.appended.accept(new EntryId(e.term(), e.index()));
+            }
+        }
     }
 
     /// Called for each applied entry. Answers the write that the entry contains or has overwritten.
@@ -297,6 +325,9 @@ final class Proposals {
     }
 
     private boolean claim(PendingWrite w) {
+        if (w.reply instanceof ReportingAppend) {
+            unreported.remove(ByteBuffer.wrap(w.data));
+        }
         bySequence.remove(w.sequence, w);
         byIndex.remove(w.index, w);
         return w.claim();

@@ -5,7 +5,6 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.Limit;
-import dev.raftd.api.MembersResponse;
 import dev.raftd.api.StatusResponse.WatchStatus;
 import dev.raftd.node.Event;
 import dev.raftd.node.ReadyHandler;
@@ -16,7 +15,6 @@ import dev.raftd.raft.Ready;
 import dev.raftd.raft.SoftState;
 import dev.raftd.raft.StateType;
 import dev.raftd.raft.StepResult;
-import dev.raftd.raftpb.ConfChangeV2;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
@@ -40,13 +38,11 @@ import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.lease.LeaseClock;
 import dev.raftd.server.membership.ChangeRules;
-import dev.raftd.server.membership.MemberChange;
 import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.membership.Promotions;
 import dev.raftd.server.membership.RemovalShutdown;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
-import dev.raftd.server.reply.Result;
 import dev.raftd.server.statecheck.HashRing;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +90,8 @@ final class ReadyProcessor implements ReadyHandler {
     private final Applier applier;
     private final ClusterEvents events;
     private final DiskStallDetector disk;
-    private final Promotions promotions;
+    private final PromotionDriver promotions;
+    final InjectedFaults faults;
     private final RemovalShutdown removalShutdown;
     private final Map<Long, String> bootstrapPeerUrls;
     private boolean diskFull;
@@ -118,7 +115,9 @@ final class ReadyProcessor implements ReadyHandler {
         changes = new PendingChanges(raft, () -> view().members(config.self().clusterId()), journeys);
 
         disk = new DiskStallDetector(storage.writer);
-        promotions = new Promotions(config.timing().electionTicks());
+        promotions = new PromotionDriver(this, new Promotions(config.timing().electionTicks()), config.logger());
+        faults = new InjectedFaults(raft, storage.writer, config.timing().tickMillis());
+        parts.instruments.overwritten().start(raft);
         removalShutdown = new RemovalShutdown(self, config.timing().electionTicks());
         leases = new LeaseClock(new LeaseClock.Timing(config.timing().tickMillis(), config.timing().electionTicks(),
                 config.features().leaseCheckpointMillis()));
@@ -200,6 +199,7 @@ final class ReadyProcessor implements ReadyHandler {
 
     void write(byte[] data, Reply<CommandResult> reply, long receivedNanos) {
         if (closed == null) {
+            faults.holdClock(false);
             proposals.add(data, reply, deadline(), receivedNanos);
         } else {
             reply.failed(Failure.notApplied(closed, view.closedDetail(closed)));
@@ -362,6 +362,7 @@ final class ReadyProcessor implements ReadyHandler {
             storage.compactor.ticked(config.timing().tickMillis(), view, applier.term());
             storage.compactor.maybeWriteIndex(storage.index, view, applier.term());
         }
+        faults.ticked();
         storage.writer.ticked();
         checkDisk();
         handover.avoidLeading();
@@ -373,13 +374,18 @@ final class ReadyProcessor implements ReadyHandler {
         upkeep.announce();
         leaseKeeper.expire();
         upkeep.ticked(now);
-        promote();
+        promotions.ticked(now, reasons -> view = view.withWaitReasons(reasons));
         if (view.removed() && removalShutdown.isDue(view.conf(), view.store().wasRemoved(self), now)) {
             parts.removed.run();
         }
         if (storage.log.takeSnapshotRequest()) {
             storage.compactor.maybeSnapshot(view, applier.term(), true);
         }
+    }
+
+    @Override
+    public boolean holdsClock() {
+        return faults.holdsClock();
     }
 
     private void checkDisk() {
@@ -404,33 +410,6 @@ final class ReadyProcessor implements ReadyHandler {
         return view.leads() && closed == null && applier.term() == view.term();
     }
 
-    /// Continues unfinished membership changes; see [Promotions].
-    private void promote() {
-        if (!leadsWithCurrentMembers()) {
-            promotions.idle(tick);
-            return;
-        }
-        Promotions.NextSteps due = promotions.nextSteps(view, rules(), tick, handover.successor() != 0);
-        view = view.withWaitReasons(due.waitReasons());
-        MemberChange change = due.propose();
-        if (change != null) {
-            config.logger().log(Logger.Level.INFO, change.description());
-            changes.propose(change.proposal(), null, this::promotionAnswered, deadline(), 0);
-        } else if (due.leaveJoint()) {
-            changes.propose(ConfChangeV2.leaveJoint(), null, this::promotionAnswered, deadline(), 0);
-        } else if (due.transferLeadership()) {
-            promotions.pause(tick);
-            handover.transferLeadership();
-        }
-    }
-
-    private void promotionAnswered(Result<MembersResponse> answer) {
-        if (answer instanceof Result.Failed<MembersResponse>(Failure failure)) {
-            config.logger().log(Logger.Level.WARN, "a pending membership change is delayed: " + failure.detail());
-            promotions.pause(tick);
-        }
-    }
-
     void propose(Command command, Reply<CommandResult> reply) {
         propose(command, FormatLevel.toWrite(view.store().level()), reply);
     }
@@ -444,6 +423,7 @@ final class ReadyProcessor implements ReadyHandler {
 
     @Override
     public void beforeReadys() {
+        faults.release(view.store().appliedIndex(), this::applyInParts);
         leaseKeeper.runRequests();
         BasicStatus now = raft.basicStatus();
         Invariant.check(view.store().appliedIndex() >= now.applied(), "the store is at index %d, but the core has applied %d",
@@ -500,6 +480,7 @@ final class ReadyProcessor implements ReadyHandler {
             updateLeader(new SoftState(view.leader(), view.state()));
         }
         measureCommits(ready);
+        observeLog(ready);
         for (CommitClock commitClock : commitClocks) {
             commitClock.ready(raft.basicStatus(), ready.entries().isEmpty() ? 0 : ready.entries().getLast().index());
         }
@@ -510,12 +491,24 @@ final class ReadyProcessor implements ReadyHandler {
         List<Message> done = new ArrayList<>();
         try (WakeUpBatch _ = WakeUpBatch.open()) {
             for (Message m : toApply) {
-                applyInParts(m.entries());
-                done.addAll(m.responses());
+                if (!faults.holds(m)) {
+                    applyInParts(m.entries());
+                    done.addAll(m.responses());
+                }
             }
             ready.readStates().forEach(state -> reads.answered(state, view.store().appliedIndex()));
         }
         return done;
+    }
+
+    private void observeLog(Ready ready) {
+        if (!ready.snapshot().isEmpty()) {
+            parts.instruments.overwritten().replacedBySnapshot();
+        }
+        if (!ready.entries().isEmpty()) {
+            parts.instruments.overwritten().appended(ready.entries(), view.term(), view.store().appliedIndex());
+            proposals.inLog(ready.entries());
+        }
     }
 
     /// Passes messages to the log writer and the transport. Returns those with entries to apply.

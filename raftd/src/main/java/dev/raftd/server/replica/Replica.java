@@ -244,6 +244,11 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         node.post(new Event.LoopAction(raft -> action.run()));
     }
 
+    /// Changes the faults of `raftctl dev`, on the raft loop. No request may lead here.
+    public void inject(Consumer<InjectedFaults> change) {
+        runOnLoop(() -> change.accept(processor.faults));
+    }
+
     private void stateDiffers(SortedSet<Long> correct) {
         runOnLoop(() -> processor.stateDiffers(correct));
         listeners.stateDiffers().run();

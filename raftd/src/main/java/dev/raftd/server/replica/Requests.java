@@ -5,6 +5,7 @@ import dev.raftd.api.Limit;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.api.WriteResponse;
+import dev.raftd.raft.EntryId;
 import dev.raftd.server.inspect.Inspection;
 import dev.raftd.server.kv.AuthState;
 import dev.raftd.server.kv.Command;
@@ -19,6 +20,7 @@ import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A member's client interface. Thread-safe; no method blocks, and each reply receives exactly one result.
@@ -32,6 +34,11 @@ public interface Requests {
     /// @param requester  its permissions are checked when the command is applied
     /// @param requestId a command repeated with the same id takes effect once; null if the caller does not repeat it
     void write(Requester requester, Command command, @Nullable RequestId requestId, Reply<CommandResult> reply);
+
+    /// Like [#write], but a copy refuses the command instead of forwarding it.
+    ///
+    /// @param appended called at most once, on the raft loop and before the reply, when the command's entry is in this member's log
+    void propose(Requester requester, Command command, Consumer<EntryId> appended, Reply<CommandResult> reply);
 
     /// Runs a command of an anonymous client.
     default void write(Command command, @Nullable RequestId requestId, Reply<CommandResult> reply) {

@@ -23,7 +23,7 @@ final class StoreUpkeep {
                     + "stop this cluster; otherwise see 'raftctl why --explain source_fenced'");
     private static final Alarm RAISED_BY_CLIENT = new Alarm(CORRUPT,
             "a client has raised the CORRUPT alarm, so the cluster refuses all writes",
-            "compare the members with 'etcdctl endpoint hashkv --cluster', then run 'etcdctl alarm disarm'");
+            "compare the members with 'etcdctl endpoint hashkv --cluster', then run 'raftctl alarm disarm'");
     /// A member announces the limit on its index once the index has reached this fraction of it, so that a small store needs no entry for it.
     private static final int ANNOUNCED_INDEX_DIVISOR = 16;
 
@@ -75,12 +75,12 @@ final class StoreUpkeep {
         }
         if (store.spaceAlarm() && store.corruptAlarm()) {
             parts.instruments().alarms().raise(new Alarm(STORE_FULL, "the NOSPACE alarm is active, so puts are rejected",
-                    "resolve " + CORRUPT + " first, because etcdctl clears both alarms at once"));
+                    "resolve " + CORRUPT + " first, because disarming clears both alarms at once"));
         } else if (store.spaceAlarm()) {
             boolean hasSpace = 2 * store.usage().bytes() < store.quotaBytes();
             parts.instruments().alarms().raise(new Alarm(STORE_FULL, "the NOSPACE alarm is active, so puts are rejected",
                     (hasSpace ? "less than half of the quota is used, so" : "delete keys and compact, or raise the quota; then")
-                            + " clear the alarm: etcdctl alarm disarm"));
+                            + " clear the alarm: raftctl alarm disarm"));
         } else if (store.isIndexFull(indexBytesMax(store))) {
             parts.instruments().alarms().raise(new Alarm(STORE_FULL, "the index of the store has " + store.usage().indexBytes()
                     + " bytes, which is too close to its limit in the heap of " + indexBytesMax(store) + ", so puts are rejected",

@@ -8,6 +8,7 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.GetResponse;
 import dev.raftd.api.KeyValue;
 import dev.raftd.api.Paths;
+import dev.raftd.api.ProposeResponse;
 import dev.raftd.api.PutRequest;
 import dev.raftd.api.RangeResponse;
 import dev.raftd.api.SessionResponse;
@@ -49,6 +50,7 @@ final class KvEndpoint {
 
     private final ObjectReader putReader = JsonBodies.reader(PutRequest.class);
     private final ObjectWriter writeResponses = JsonBodies.writer(WriteResponse.class);
+    private final ObjectWriter proposeResponses = JsonBodies.writer(ProposeResponse.class);
     private final ObjectWriter getResponses = JsonBodies.writer(GetResponse.class);
     private final ObjectWriter sessionResponses = JsonBodies.writer(SessionResponse.class);
     private final ObjectWriter countResponses = JsonBodies.writer(CountResponse.class);
@@ -62,13 +64,23 @@ final class KvEndpoint {
     }
 
     void put(ClientRequest request, Exchange exchange) throws BadRequestException {
-        Bytes key = key(request);
+        Bytes key = key(request, Paths.KV);
         Query query = request.query(IF_REVISION, "lease");
         long ifRevision = query.number(IF_REVISION, KeyWrite.UNCONDITIONAL, KeyWrite.ABSENT);
         long lease = LeaseIds.parse(query.text("lease"), 0);
         Bytes value = value(request);
         gate.keys().write(exchange.caller(), KeyWrite.put(key, value, ifRevision, lease), requestId(request),
                 exchange.reply(writeResponses));
+    }
+
+    void propose(ClientRequest request, Exchange exchange) throws BadRequestException {
+        request.query();
+        if (requestId(request) != null) {
+            throw BadRequestException.invalid("a proposal cannot be repeated safely; remove " + Paths.IDEMPOTENCY_KEY + " and "
+                    + Paths.SESSION + ", or use " + Paths.KV);
+        }
+        KeyWrite write = KeyWrite.put(key(request, Paths.PROPOSE), value(request), KeyWrite.UNCONDITIONAL, 0);
+        gate.keys().propose(exchange.caller(), write, exchange.reply(proposeResponses));
     }
 
     private Bytes value(ClientRequest request) throws BadRequestException {
@@ -84,13 +96,13 @@ final class KvEndpoint {
     }
 
     void delete(ClientRequest request, Exchange exchange) throws BadRequestException {
-        Bytes key = key(request);
+        Bytes key = key(request, Paths.KV);
         long ifRevision = request.query(IF_REVISION).number(IF_REVISION, KeyWrite.UNCONDITIONAL, KeyWrite.ABSENT);
         gate.keys().write(exchange.caller(), KeyWrite.delete(key, ifRevision), requestId(request), exchange.reply(writeResponses));
     }
 
     void get(ClientRequest request, Exchange exchange) throws BadRequestException {
-        Bytes key = key(request);
+        Bytes key = key(request, Paths.KV);
         Query query = request.query(SERIALIZABLE, REVISION, "raw");
         long revision = query.number(REVISION, 0, 1);
         boolean raw = query.flag("raw");
@@ -216,8 +228,8 @@ final class KvEndpoint {
         }));
     }
 
-    private Bytes key(ClientRequest request) throws BadRequestException {
-        Bytes key = PercentDecoder.decode(request.path().substring(Paths.KV.length() + 1));
+    private Bytes key(ClientRequest request, String route) throws BadRequestException {
+        Bytes key = PercentDecoder.decode(request.path().substring(route.length() + 1));
         if (key.isEmpty()) {
             throw new BadRequestException(ErrorCode.KEY_EMPTY, "the key is empty");
         }

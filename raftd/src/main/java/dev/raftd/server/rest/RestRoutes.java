@@ -28,6 +28,7 @@ public final class RestRoutes {
         return List.of(
                 Route.get(KEY, "kv_get", Access.KEYS, kv::get),
                 Route.put(KEY, "kv_put", Access.KEYS, kv::put),
+                Route.put(Paths.PROPOSE + "/{key}", "propose", Access.KEYS, kv::propose),
                 Route.delete(KEY, "kv_delete", Access.KEYS, kv::delete),
                 Route.get(Paths.KV, "kv_range", Access.KEYS, kv::range),
                 Route.delete(Paths.KV, "kv_delete_prefix", Access.KEYS, transactions::deletePrefix),

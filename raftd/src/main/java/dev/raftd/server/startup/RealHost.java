@@ -1,5 +1,6 @@
 package dev.raftd.server.startup;
 
+import dev.raftd.server.transport.RelayDialer;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.incarnation.Occupant;
@@ -73,7 +74,7 @@ public final class RealHost implements StartHost {
         this.options = options;
         dir = config.storage().dataDir();
         tls = config.security().openTls();
-        dialer = new PeerDialer(tls.peer());
+        dialer = RelayDialer.ifEnabled(tls.peer());
         addresses = new ListenAddresses(config, tls);
         survey = new RepairSurvey(dialer);
         waiting = new WaitingMember(addresses, dialer);

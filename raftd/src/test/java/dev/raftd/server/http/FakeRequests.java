@@ -17,6 +17,7 @@ import dev.raftd.api.LogResponse;
 import dev.raftd.api.LogResponse.LogEntry;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
+import dev.raftd.api.OverwrittenResponse;
 import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.api.StatusResponse.ActivityStatus;
@@ -37,6 +38,7 @@ import dev.raftd.api.StatusResponse.StoreStatus;
 import dev.raftd.api.StatusResponse.Totals;
 import dev.raftd.api.StatusResponse.WatchStatus;
 import dev.raftd.api.TransferResponse;
+import dev.raftd.raft.EntryId;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
 import dev.raftd.recording.SavedRing;
@@ -491,5 +493,15 @@ public final class FakeRequests implements Requests, Inspection {
         int port = server.port(ListenerRole.CLIENTS).bind("127.0.0.1", 0, null);
         server.accept();
         return port;
+    }
+
+    @Override
+    public void overwritten(Reply<OverwrittenResponse> reply) {
+        answer("overwritten", reply, new OverwrittenResponse(List.of()));
+    }
+
+    @Override
+    public void propose(Requester requester, Command command, Consumer<EntryId> appended, Reply<CommandResult> reply) {
+        write(requester, command, null, reply);
     }
 }

@@ -166,7 +166,7 @@ class QuotaTest {
         ok(command(new Command.SetAlarm(new StoreAlarm(1, StoreAlarm.AlarmCause.NO_SPACE), true)));
         cluster.until("the alarm", () -> !cluster.replica(1).instruments().alarms().list().isEmpty());
         assertThat(cluster.replica(1).instruments().alarms().list().getFirst().next())
-                .isEqualTo("less than half of the quota is used, so clear the alarm: etcdctl alarm disarm");
+                .isEqualTo("less than half of the quota is used, so clear the alarm: raftctl alarm disarm");
     }
 
     @Test
@@ -222,7 +222,7 @@ class QuotaTest {
         ok(command(new Command.SetAlarm(alarm, false)));
         cluster.settle();
         assertThat(cluster.store(1).spaceAlarm()).isFalse();
-        assertThat(failure(put.answer()).detail()).endsWith("etcdctl alarm disarm");
+        assertThat(failure(put.answer()).detail()).endsWith("raftctl alarm disarm");
     }
 
     @Test
