@@ -173,6 +173,12 @@ final class ArchitectureTest {
             .because("code that serves a client must pass the gate");
 
     @ArchTest
+    static final ArchRule noRequestInjectsAFault = noClasses().that().doNotHaveSimpleName("DevControl")
+            .should().accessTargetWhere(DescribedPredicate.describe("it is Replica.inject",
+                    access -> access.getTargetOwner().isEquivalentTo(Replica.class) && access.getName().equals("inject")))
+            .because("only the standard input of a member that 'raftctl dev' has started may cause faults");
+
+    @ArchTest
     static final ArchRule onlyTheCommandsKnowTheDialect = noClasses().that()
             .resideOutsideOfPackages(SERVER + ".settings", SERVER + ".command")
             .should().dependOnClassesThat().belongToAnyOf(Dialect.class, Sources.class)

@@ -1,11 +1,13 @@
 package dev.raftd.ctl;
 
+import dev.raftd.ctl.command.CommandHelp;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -77,8 +79,14 @@ final class ManPage {
     private void options() {
         List<OptionSpec> options = new ArrayList<>(command.options().stream().filter(o -> !o.hidden()).toList());
         options.sort((a, b) -> a.longestName().compareTo(b.longestName()));
+        Predicate<OptionSpec> isShared = option -> command.root().name().equals("raftctl") && CommandHelp.isShared(option);
+        options("OPTIONS", options.stream().filter(isShared.negate()).toList());
+        options("SHARED OPTIONS", options.stream().filter(isShared).toList());
+    }
+
+    private void options(String title, List<OptionSpec> options) {
         if (!options.isEmpty()) {
-            section("OPTIONS");
+            section(title);
         }
         for (OptionSpec option : options) {
             String names = String.join(", ", Arrays.stream(option.names()).map(n -> "\\fB" + escaped(n) + "\\fR").toList());

@@ -25,7 +25,14 @@ public sealed interface Attempt<T> {
     }
 
     /// The request did not reach the member.
-    record NotSent<T>(String reason) implements Attempt<T> {}
+    record NotSent<T>(String reason) implements Attempt<T> {
+        static final String IN_HANDSHAKE = " in the TLS handshake";
+
+        /// Whether the member's machine accepted the connection, and the member did not answer.
+        public boolean hangsInHandshake() {
+            return reason.endsWith(IN_HANDSHAKE);
+        }
+    }
 
     /// The request did not reach the member, because no TLS connection was established.
     record TlsFailed<T>(String reason, String next) implements Attempt<T> {}
@@ -34,5 +41,11 @@ public sealed interface Attempt<T> {
     record Lost<T>(String reason) implements Attempt<T> {}
 
     /// The request was cancelled.
-    record Cancelled<T>(boolean sent) implements Attempt<T> {}
+    ///
+    /// @param connected whether the member's machine accepted the connection; with TLS, a paused member gets no further
+    record Cancelled<T>(boolean sent, boolean connected) implements Attempt<T> {
+        public Cancelled(boolean sent) {
+            this(sent, sent);
+        }
+    }
 }

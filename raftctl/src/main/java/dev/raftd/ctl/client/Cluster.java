@@ -22,8 +22,10 @@ import dev.raftd.api.LeaseResponse;
 import dev.raftd.api.LeasesResponse;
 import dev.raftd.api.LogResponse;
 import dev.raftd.api.MembersResponse;
+import dev.raftd.api.OverwrittenResponse;
 import dev.raftd.api.Paths;
 import dev.raftd.api.Problem;
+import dev.raftd.api.ProposeResponse;
 import dev.raftd.api.PutRequest;
 import dev.raftd.api.RangeResponse;
 import dev.raftd.api.ReadyResponse;
@@ -48,6 +50,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Client for a cluster, with one method for each request. [Failover] chooses the endpoint.
@@ -59,15 +62,20 @@ public final class Cluster {
     private final Duration timeout;
     /// Whether evidence and incidents must not name keys or prefixes.
     private final boolean hidesKeys;
-    private final AtomicLong sequence = new AtomicLong();
-    /// Id of the write session; 0 before the first write.
-    private volatile long session;
+    private final WriteSession session;
 
-    public Cluster(MemberConnections transport, List<Endpoint> endpoints, Duration timeout) {
-        this(transport, new Failover(transport, endpoints), timeout, false);
+    private static final class WriteSession {
+        final AtomicLong sequence = new AtomicLong();
+        /// 0 before the first write.
+        volatile long id;
     }
 
-    private Cluster(MemberConnections transport, Failover failover, Duration timeout, boolean hidesKeys) {
+    public Cluster(MemberConnections transport, List<Endpoint> endpoints, Duration timeout) {
+        this(transport, new Failover(transport, endpoints), timeout, false, new WriteSession());
+    }
+
+    private Cluster(MemberConnections transport, Failover failover, Duration timeout, boolean hidesKeys, WriteSession session) {
+        this.session = session;
         this.transport = transport;
         this.failover = failover;
         this.timeout = timeout;
@@ -76,18 +84,24 @@ public final class Cluster {
 
     /// A client that shares the connections but uses other endpoints or another timeout.
     public Cluster with(List<Endpoint> others, Duration otherTimeout) {
-        return new Cluster(transport, new Failover(transport, others), otherTimeout, hidesKeys);
+        return new Cluster(transport, new Failover(transport, others), otherTimeout, hidesKeys, new WriteSession());
+    }
+
+    /// A client that tries this endpoint before the others.
+    public Cluster startingAt(Endpoint first) {
+        List<Endpoint> all = Stream.concat(Stream.of(first), endpoints().stream()).distinct().toList();
+        return new Cluster(transport, new Failover(transport, all), timeout, hidesKeys, session);
     }
 
     /// A client that asks the members to leave keys and prefixes out of their evidence and incidents.
     public Cluster hidingKeys() {
-        return new Cluster(transport, failover, timeout, true);
+        return new Cluster(transport, failover, timeout, true, session);
     }
 
     /// A client for reads that tries all endpoints within the window, but accepts an answer until the timeout. The endpoint that answers
     /// also gets this client's next request.
     public Cluster hedgingWithin(Duration window) {
-        return new Cluster(transport, failover.hedgingWithin(window), timeout, hidesKeys);
+        return new Cluster(transport, failover.hedgingWithin(window), timeout, hidesKeys, session);
     }
 
     /// The clock for deadlines that are shorter than the timeout.
@@ -133,25 +147,35 @@ public final class Cluster {
                 transport.json(new PutRequest(value)), WriteResponse.class);
     }
 
+    /// Sent once and without a session, because opening a session needs a commit.
+    public ProposeResponse propose(Bytes key, Bytes value) throws RequestException {
+        String target = new RequestTarget(Paths.PROPOSE).segment(key).toString();
+        try {
+            return sendToUpgraded(unrepeatableWrite("PUT", target, new PutRequest(value), ProposeResponse.class), "has no 'propose'");
+        } catch (RequestException e) {
+            throw e.problem().mayBeApplied() ? e.reworded(e.problem().detail(), "look for the entry with 'raftctl log --all'") : e;
+        }
+    }
+
     public WriteResponse delete(Bytes key, @Nullable Long ifRevision) throws RequestException {
         return writeInSession("DELETE", writeTarget(key, ifRevision).toString(), null, WriteResponse.class);
     }
 
     /// Sends a write within a session. Opens a session before the first write, and a new one if the session has expired.
     private <T> T writeInSession(String method, String target, byte @Nullable [] body, Class<T> answer) throws RequestException {
-        boolean isNewSession = session == 0;
+        boolean isNewSession = session.id == 0;
         if (isNewSession) {
-            session = send(new ApiRequest<>("POST", Paths.SESSIONS, null, SessionResponse.class, Safety.READ, null)).session();
-            sequence.set(0);
+            session.id = send(new ApiRequest<>("POST", Paths.SESSIONS, null, SessionResponse.class, Safety.READ, null)).session();
+            session.sequence.set(0);
         }
         try {
-            IdempotencyHeader id = IdempotencyHeader.inSession(session, sequence.incrementAndGet());
+            IdempotencyHeader id = IdempotencyHeader.inSession(session.id, session.sequence.incrementAndGet());
             return send(new ApiRequest<>(method, target, body, answer, Safety.REPEATABLE_WRITE, id));
         } catch (RequestException e) {
             if (isNewSession || !isSessionExpired(e.problem()) || e.kind() != RequestException.RequestFailure.REFUSED) {
                 throw e;
             }
-            session = 0;
+            session.id = 0;
             return writeInSession(method, target, body, answer);
         }
     }
@@ -278,11 +302,15 @@ public final class Cluster {
 
     /// Reads from a path that earlier releases do not have.
     private <T> T readFromUpgraded(RequestTarget target, Class<T> answer, String subject) throws RequestException {
+        return sendToUpgraded(ApiRequest.read(target.toString(), answer), "does not report " + subject);
+    }
+
+    private <T> T sendToUpgraded(ApiRequest<T> request, String lack) throws RequestException {
         try {
-            return send(ApiRequest.read(target.toString(), answer));
+            return send(request);
         } catch (RequestException e) {
             throw e.is(ErrorCode.NOT_FOUND)
-                    ? e.reworded("the member's release does not report " + subject, "upgrade it, or use -e to choose an upgraded member")
+                    ? e.reworded("the member's release " + lack, "upgrade it, or use -e to choose an upgraded member")
                     : e;
         }
     }
@@ -351,6 +379,10 @@ public final class Cluster {
             target.parameter("limit", limit);
         }
         return send(ApiRequest.read(target.toString(), LogResponse.class));
+    }
+
+    public OverwrittenResponse overwritten() throws RequestException {
+        return send(ApiRequest.read(Paths.OVERWRITTEN, OverwrittenResponse.class));
     }
 
     /// Fetches the journey of the entry at `index`. Without an index, uses the newest write of `key`, or of any key if `key` is null.

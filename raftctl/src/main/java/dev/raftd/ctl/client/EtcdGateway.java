@@ -3,6 +3,7 @@ package dev.raftd.ctl.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.raftd.MemberIds;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.TxnRequest.TxnCondition;
@@ -108,6 +109,16 @@ public final class EtcdGateway {
 
     public ObjectNode members() throws RequestException {
         return cluster.gateway("cluster/member/list", object(), false);
+    }
+
+    public ObjectNode alarms() throws RequestException {
+        return cluster.gateway("maintenance/alarm", object().put("action", "GET"), false);
+    }
+
+    /// The response lists the alarm only if it was stored.
+    public ObjectNode disarm(long member, String alarm) throws RequestException {
+        return cluster.gateway("maintenance/alarm",
+                object().put("action", "DEACTIVATE").put("memberID", MemberIds.text(member)).put("alarm", alarm), true);
     }
 
     public ObjectNode status() throws RequestException {

@@ -199,7 +199,7 @@ final class Failover {
             switch (attempt) {
                 case Attempt.Answered<T> _ -> throw new IllegalArgumentException("an answer is not a failure");
                 case Attempt.RefusedRequest<T>(Problem problem) -> addRefusal(endpoint, problem, safety);
-                case Attempt.Cancelled<T>(boolean sent) ->
+                case Attempt.Cancelled<T>(boolean sent, boolean _) ->
                     throw RequestException.interrupted((sent || mayBeApplied()) && safety != Safety.READ);
                 case Attempt.NotSent<T>(String reason) -> add(endpoint, reason);
                 case Attempt.TlsFailed<T>(String reason, String next) -> addTlsFailure(endpoint, reason, next);

@@ -199,14 +199,17 @@ public final class MemberConnections implements AutoCloseable {
             return isAnswer ? answer(response, request.answer()) : refusal(endpoint, response, request.safety());
         } catch (IOException e) {
             if (tracker.cancelled || Thread.currentThread().isInterrupted()) {
-                return new Attempt.Cancelled<>(tracker.sent);
+                return new Attempt.Cancelled<>(tracker.sent, tracker.connected);
             }
             TlsException tls = tlsFailure(endpoint, e, tracker, request.safety());
             if (tls != null) {
                 return new Attempt.TlsFailed<>(tls.reason(), tls.next());
             }
             String reason = FailureReasons.of(e, timeout);
-            return tracker.sent ? new Attempt.Lost<>(reason) : new Attempt.NotSent<>(reason);
+            boolean hangs = tracker.connected && e instanceof InterruptedIOException;
+            return tracker.sent
+                    ? new Attempt.Lost<>(reason)
+                    : new Attempt.NotSent<>(hangs ? reason + Attempt.NotSent.IN_HANDSHAKE : reason);
         } finally {
             calls.remove(call);
         }

@@ -59,7 +59,7 @@ record CheckReport(CheckStatus status, String code, String sentence, @Nullable S
         return faults.isEmpty()
                 ? this
                 : new CheckReport(faults.size() == members.size() ? CheckStatus.CRITICAL : CheckStatus.WARNING, "unhealthy",
-                        faults.getFirst(), "run 'raftctl why --read' and 'etcdctl alarm list', and read that member's log", diagnosis);
+                        faults.getFirst(), "run 'raftctl why --read' and 'raftctl alarm list', and read that member's log", diagnosis);
     }
 
     void print(LineOutput out) {

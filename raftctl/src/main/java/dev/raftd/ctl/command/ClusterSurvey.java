@@ -107,6 +107,15 @@ final class ClusterSurvey {
         return Stream.concat(running, asked.stream().filter(endpoint -> waitingProblem(endpoint) != null)).toList();
     }
 
+    /// The given endpoints that did not answer.
+    List<Endpoint> silentEndpoints() {
+        return cluster.endpoints().stream().filter(endpoint -> !(attempts.get(endpoint) instanceof Attempt.Answered)).toList();
+    }
+
+    List<Long> silentIds() {
+        return members().keySet().stream().filter(id -> !evidenceById().containsKey(id)).toList();
+    }
+
     private @Nullable Problem waitingProblem(Endpoint endpoint) {
         return attempts.get(endpoint) instanceof Attempt.RefusedRequest<Evidence>(Problem problem)
                 && WaitingMembers.isWaiting(problem.code())
@@ -363,10 +372,11 @@ final class ClusterSurvey {
 
     private static FailureKind failureKind(Attempt<Evidence> attempt) {
         return switch (attempt) {
+            case Attempt.NotSent<Evidence> failed when failed.hangsInHandshake() -> FailureKind.NO_ANSWER;
             case Attempt.NotSent<Evidence>(String reason) ->
                 reason.equals("connection refused") ? FailureKind.REFUSED : FailureKind.UNREACHABLE;
             case Attempt.Lost<Evidence>(String reason) -> reason.startsWith("no answer") ? FailureKind.NO_ANSWER : FailureKind.OTHER;
-            case Attempt.Cancelled<Evidence>(boolean sent) -> sent ? FailureKind.NO_ANSWER : FailureKind.UNREACHABLE;
+            case Attempt.Cancelled<Evidence> cancelled -> cancelled.connected() ? FailureKind.NO_ANSWER : FailureKind.UNREACHABLE;
             case Attempt.Answered<Evidence> _,Attempt.RefusedRequest<Evidence> _ -> FailureKind.OTHER;
             case Attempt.TlsFailed<Evidence> _ -> FailureKind.TLS;
         };

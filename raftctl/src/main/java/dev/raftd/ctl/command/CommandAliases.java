@@ -14,7 +14,7 @@ final class CommandAliases {
 
     /// Commands without an exact equivalent. An error message suggests these replacements.
     private static final Map<String, String> ADVICE = Map.ofEntries(Map.entry("restore", "raftd restore"), Map.entry("defrag", "compact"),
-            Map.entry("alarm", "status"), Map.entry("info", "status"), Map.entry("keys", "get --prefix --keys-only"),
+            Map.entry("info", "status"), Map.entry("keys", "get --prefix --keys-only"),
             Map.entry("scan", "get --prefix"), Map.entry("exists", "get --count"), Map.entry("cas", "put --if-revision"),
             Map.entry("multi", "txn"), Map.entry("subscribe", "watch"), Map.entry("expire", "lease"), Map.entry("ttl", "lease ttl"),
             Map.entry("unlock", "lease revoke"), Map.entry("campaign", "elect"), Map.entry("undo", "revert"),

@@ -10,14 +10,16 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 /// The tasks by which the help lists the commands.
 enum CommandGroup {
     KEYS("Read and write keys", "put", "get", "del", "ls", "watch", "txn", "history"),
-    RAFT("Inspect Raft", "status", "log", "ready", "journey", "top", "record", "replay"),
+    RAFT("Inspect Raft", "status", "propose", "log", "ready", "journey", "top", "record", "replay"),
     DIAGNOSIS("Diagnose problems", "why", "watch-health", "endpoint", "clients", "du", "bundle"),
     COORDINATION("Coordinate programs", "lease", "lock", "elect"),
-    CLUSTER("Manage the cluster", "members", "transfer", "compact", "limit", "follow"),
+    CLUSTER("Manage the cluster", "members", "transfer", "compact", "alarm", "limit", "follow"),
     BACKUP("Back up and restore", "snapshot", "backup", "revert", "export", "import"),
     ACCESS("Control access", "user", "role", "auth"),
     EXPERIMENTS("Try and measure", "dev", "lab", "bench"),
-    PROGRAM("Use raftctl", "shell", "completion", "version", "help");
+    FAULTS("Break the cluster, in the shell of 'raftctl dev'", "kill", "start", "pause", "resume", "partition", "delay", "slow-disk",
+            "hold-apply", "heal"),
+    PROGRAM("Use raftctl", "shell", "connect", "clear", "completion", "version", "help");
 
     private static final int NAME_COLUMNS = 15;
 

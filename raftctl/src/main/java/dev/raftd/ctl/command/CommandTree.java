@@ -1,5 +1,7 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.ctl.dev.DevFaults;
+import dev.raftd.ctl.shell.ShellState;
 import dev.raftd.ctl.shell.CommandRunner;
 import dev.raftd.text.TextInput;
 import java.io.PrintWriter;
@@ -60,10 +62,12 @@ public final class CommandTree implements CommandRunner {
         commands.put("members", MembersCommand::new);
         commands.put("chart", ChartHookCommand::new);
         commands.put("transfer", TransferCommand::new);
+        commands.put("alarm", AlarmCommand::new);
         commands.put("limit", LimitsCommand::new);
         commands.put("user", UserCommand::new);
         commands.put("role", RoleCommand::new);
         commands.put("auth", AuthSwitchCommand::new);
+        commands.put("propose", ProposeCommand::new);
         commands.put("log", LogCommand::new);
         commands.put("ready", ReadyCommand::new);
         commands.put("record", RecordCommand::new);
@@ -75,7 +79,18 @@ public final class CommandTree implements CommandRunner {
         commands.put("bench", BenchCommand::new);
         commands.put("lab", LabCommand::new);
         commands.put("dev", DevCommand::new);
+        commands.put("kill", FaultCommand.Kill::new);
+        commands.put("start", FaultCommand.Start::new);
+        commands.put("pause", FaultCommand.Pause::new);
+        commands.put("resume", FaultCommand.Resume::new);
+        commands.put("partition", PartitionCommand::new);
+        commands.put("delay", FaultCommand.Delay::new);
+        commands.put("slow-disk", FaultCommand.SlowDisk::new);
+        commands.put("hold-apply", FaultCommand.HoldApply::new);
+        commands.put("heal", FaultCommand.Heal::new);
         commands.put("shell", ShellCommand::new);
+        commands.put("connect", ConnectCommand::new);
+        commands.put("clear", ClearCommand::new);
         commands.put("completion", CompletionCommand::new);
         commands.put("version", VersionCommand::new);
         commands.put("help", HelpCommand::new);
@@ -112,6 +127,13 @@ public final class CommandTree implements CommandRunner {
         return build(List.of(), null).getCommandSpec();
     }
 
+    @Override
+    public ShellState state() {
+        DevFaults faults = session.faults();
+        return new ShellState(session.connection(), faults == null ? List.of() : faults.active(),
+                faults == null ? List.of() : faults.ids());
+    }
+
     /// Creates only the commands that the line names. Creates all commands if the line names none, or names `help`.
     private CommandLine build(List<String> words, @Nullable TextInput following) {
         Set<String> named = Set.copyOf(words);
@@ -130,7 +152,7 @@ public final class CommandTree implements CommandRunner {
         line.getCommandSpec().exitCodeOnInvalidInput(ExitCode.USAGE).exitCodeOnExecutionException(ExitCode.BUG);
         FailureMapper failures = new FailureMapper(session, invocation, words);
         return line.setExpandAtFiles(false).setAllowSubcommandsAsOptionParameters(true).setCaseInsensitiveEnumValuesAllowed(true)
-                .setUsageHelpWidth(HELP_WIDTH)
+                .setUsageHelpWidth(HELP_WIDTH).setHelpFactory(CommandHelp::new)
                 .setColorScheme(Help.defaultColorScheme(session.out().colour() ? Help.Ansi.ON : Help.Ansi.OFF))
                 .setOut(new PrintWriter(session.out().stream(), true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(session.err().stream(), true, StandardCharsets.UTF_8))

@@ -1,10 +1,7 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.ctl.client.Cluster;
-import dev.raftd.ctl.shell.Interrupts.Registration;
 import dev.raftd.ctl.view.CopyReport;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the state of a copy repeatedly, also through elections and restarts. Handles Ctrl-C until it is closed. Confined to one thread.
@@ -13,13 +10,12 @@ final class CopyPoller implements AutoCloseable {
     private static final long PAUSE_MILLIS_MAX = 1_000;
 
     private final Cluster cluster;
-    private final CountDownLatch interrupted = new CountDownLatch(1);
-    private final Registration registration;
+    private final Pauses pauses;
     private long pauseMillis = PAUSE_MILLIS_MIN;
 
     CopyPoller(Invocation invocation) throws CommandException {
         cluster = invocation.cluster();
-        registration = invocation.session().interrupts().on(interrupted::countDown);
+        pauses = new Pauses(invocation.session());
     }
 
     /// Null if no member reports its state.
@@ -46,16 +42,11 @@ final class CopyPoller implements AutoCloseable {
     boolean pause() {
         long millis = pauseMillis;
         pauseMillis = Math.min(2 * millis, PAUSE_MILLIS_MAX);
-        try {
-            return !interrupted.await(millis, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
+        return pauses.pause(millis);
     }
 
     @Override
     public void close() {
-        registration.close();
+        pauses.close();
     }
 }

@@ -9,6 +9,9 @@ import dev.raftd.ctl.client.ClientSecurity;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.MemberConnections;
 import dev.raftd.ctl.client.TlsFiles;
+import dev.raftd.ctl.dev.DevFaults;
+import dev.raftd.ctl.dev.DevLinks;
+import dev.raftd.ctl.dev.DevMember;
 import dev.raftd.ctl.shell.ShellWords;
 import dev.raftd.signal.IgnoredSignals;
 import java.io.IOException;
@@ -23,13 +26,11 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster of raftd processes on this machine. They stop when this process ends, unless it is killed with SIGKILL.
+/// A cluster of raftd processes on this machine. They stop when this process ends; after SIGKILL, only those of a shell do.
 final class DevCluster implements AutoCloseable {
     private static final int ATTEMPTS_MAX = 3;
     private static final int DEFAULT_MEMBERS = 3;
-    private static final int LOG_LINES = 5;
-    /// Exit status of raftd after its member was removed from the cluster.
-    private static final int REMOVED_STATUS = 79;
+
     private static final long POLL_MILLIS = 50;
     private static final long STOP_SECONDS_MAX = 10;
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
@@ -43,17 +44,19 @@ final class DevCluster implements AutoCloseable {
     /// Null for a cluster without TLS.
     private @Nullable DevCertificates certificates;
     private TlsFiles clientFiles = ClientSecurity.NONE.tls();
+    /// Null if the members connect directly.
+    private @Nullable DevLinks links;
     private boolean stopped;
 
     /// @param raftd    path of the raftd launcher
     /// @param members  number of members; if null, the size of the existing cluster, or three for a new one
     /// @param dataDir  null for a temporary directory
     /// @param tls      whether a new cluster uses TLS; an existing one keeps its choice
+    /// @param breakable whether the shell can cause faults; the relays for that cost time
     /// @param progress receives startup progress messages
-    record DevClusterPlan(Path raftd, @Nullable Integer members, @Nullable Path dataDir, boolean tls, Duration startTimeout,
+    record DevClusterPlan(Path raftd, @Nullable Integer members, @Nullable Path dataDir, boolean tls, boolean breakable,
+            Duration startTimeout,
             Consumer<String> progress) {}
-
-    private record DevMember(int id, Process process, Path log, Endpoint endpoint) {}
 
     /// A member exited or timed out before it was ready.
     private static final class StartException extends Exception {
@@ -101,6 +104,9 @@ final class DevCluster implements AutoCloseable {
             plan.progress.accept("starting " + members + (members == 1 ? " member" : " members") + "; data and logs are in " + dir);
             if (DevCertificates.in(dir).exist()) {
                 cluster.createCertificates(plan.raftd, members);
+            }
+            if (plan.breakable) {
+                cluster.links = new DevLinks(ports.members().stream().map(DevPorts.MemberPorts::peerPort).toList());
             }
             cluster.launch(plan.raftd, ports);
             cluster.awaitLeader(System.nanoTime() + plan.startTimeout.toNanos());
@@ -187,9 +193,10 @@ final class DevCluster implements AutoCloseable {
             // the settings of a real member, such as its backup target, must not reach a cluster for experiments
             builder.environment().keySet().removeIf(name -> name.matches("RAFTD_(?!JAVA_OPTS$|LOG(_LEVEL)?$).*"));
             builder.environment().merge("RAFTD_JAVA_OPTS", " -D" + IgnoredSignals.KEEP_PROPERTY + "=true", String::concat);
-            Process process = builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
-            process.getOutputStream().close();
-            members.add(new DevMember(id, process, log, new Endpoint(member.clientUrl(tls))));
+            if (links != null) {
+                builder.environment().merge("RAFTD_JAVA_OPTS", " " + links.javaOption(id), String::concat);
+            }
+            members.add(new DevMember(id, new Endpoint(member.clientUrl(tls)), builder, log, links));
         }
     }
 
@@ -214,15 +221,15 @@ final class DevCluster implements AutoCloseable {
     private boolean awaitLeader(MemberConnections transport, DevMember member, long deadlineNanos)
             throws IOException, InterruptedException, StartException {
         while (!knowsLeader(transport, member)) {
-            if (member.process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-                if (member.process.exitValue() == REMOVED_STATUS && members.size() > 1) {
+            if (member.process().waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                if (member.isRemoved() && members.size() > 1) {
                     return false;
                 }
                 throw new StartException(
-                        "member " + member.id + " exited with status " + member.process.exitValue() + ": " + lastLines(member.log), false);
+                        "member " + member.id() + " exited with status " + member.process().exitValue() + ": " + member.lastLines(), false);
             }
             if (System.nanoTime() > deadlineNanos) {
-                throw new StartException("member " + member.id + " was not ready in time; its log ends with: " + lastLines(member.log),
+                throw new StartException("member " + member.id() + " was not ready in time; its log ends with: " + member.lastLines(),
                         true);
             }
         }
@@ -236,21 +243,21 @@ final class DevCluster implements AutoCloseable {
     private static boolean knowsLeader(MemberConnections transport, DevMember member) {
         ApiRequest<StatusResponse> request = new ApiRequest<>("GET", Paths.STATUS, null, StatusResponse.class, ApiRequest.Safety.READ,
                 null);
-        Attempt<StatusResponse> attempt = transport.attempt(member.endpoint, request, STATUS_TIMEOUT);
+        Attempt<StatusResponse> attempt = transport.attempt(member.endpoint(), request, STATUS_TIMEOUT);
         if (attempt instanceof Attempt.RefusedRequest<StatusResponse>(var problem)
                 && problem.code().equals(ErrorCode.UNAUTHENTICATED.toString())) {
             // an earlier run has enabled authentication
-            return transport.attempt(member.endpoint, new ApiRequest<>("GET", Paths.HEALTH, null, Void.class, ApiRequest.Safety.READ, null),
+            return transport.attempt(member.endpoint(),
+                    new ApiRequest<>("GET", Paths.HEALTH, null, Void.class, ApiRequest.Safety.READ, null),
                     STATUS_TIMEOUT) instanceof Attempt.Answered;
         }
         return attempt instanceof Attempt.Answered<StatusResponse>(var status) && status.raft().lead() != 0;
     }
 
-    private static String lastLines(Path log) throws IOException {
-        List<String> lines = Files.readAllLines(log).stream().filter(line -> !line.isBlank()).toList();
-        return lines.isEmpty()
-                ? "it has no log output"
-                : String.join(" | ", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()));
+    /// Null unless the plan made the cluster breakable.
+    @Nullable
+    DevFaults faults() {
+        return links == null ? null : new DevFaults(List.copyOf(members), links);
     }
 
     /// With TLS, the certificate of the user root.
@@ -277,22 +284,14 @@ final class DevCluster implements AutoCloseable {
             return;
         }
         stopped = true;
-        members.forEach(member -> member.process.destroy());
+        if (links != null) {
+            links.heal();
+        }
+        members.forEach(DevMember::beginStop);
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_SECONDS_MAX);
-        members.forEach(member -> stop(member.process, deadlineNanos));
+        members.forEach(member -> member.awaitStop(deadlineNanos));
         if (temporary) {
             deleteData();
-        }
-    }
-
-    private static void stop(Process process, long deadlineNanos) {
-        try {
-            if (!process.waitFor(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-                process.destroyForcibly().waitFor();
-            }
-        } catch (InterruptedException e) {
-            process.destroyForcibly();
-            Thread.currentThread().interrupt();
         }
     }
 

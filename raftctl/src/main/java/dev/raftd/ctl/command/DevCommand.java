@@ -18,6 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "dev", description = {"Starts a cluster of raftd processes on free local ports and opens a shell connected to it.",
+        "In that shell, 'kill', 'pause', 'partition', 'delay', 'slow-disk' and 'hold-apply' break the cluster, and 'heal' repairs it.",
         "With a command, runs only that command and exits with its status. The cluster stops when raftctl exits.",
         "Without a terminal and without a command, reads one command per line from standard input."})
 final class DevCommand implements Callable<Integer>, Configured {
@@ -68,15 +69,15 @@ final class DevCommand implements Callable<Integer>, Configured {
         if (session.isShell()) {
             throw CommandException.usage("usage", "'dev' cannot run inside a shell", "leave the shell and run 'raftctl dev'");
         }
+        boolean opensShell = command.isEmpty() || command.getFirst().equals("shell");
         DevClusterPlan plan = new DevClusterPlan(raftd(session.environment(), System.getProperty("raftd.home")), members, dataDir, tls,
-                startTimeout,
+                opensShell, startTimeout,
                 message -> showProgress(session, message));
         try (DevCluster cluster = DevCluster.start(plan)) {
             SessionDefaults settings = invocation.settings(cluster.security());
-            if (command.isEmpty()) {
-                return ShellCommand.open(session, settings);
-            }
+
             try (Session commandSession = session.with(settings)) {
+                commandSession.control(cluster.faults());
                 return new CommandTree(commandSession).execute(command);
             }
         }

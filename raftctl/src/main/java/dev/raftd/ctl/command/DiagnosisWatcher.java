@@ -4,7 +4,6 @@ import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.Style;
-import dev.raftd.ctl.shell.Interrupts.Registration;
 import dev.raftd.why.Cause;
 import dev.raftd.why.Diagnosis;
 import dev.raftd.why.Why.WhyQuestion;
@@ -14,12 +13,10 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /// Repeats a diagnosis every second, and prints a line when it changes.
 final class DiagnosisWatcher {
-    private static final int PAUSE_SECONDS = 1;
+    private static final int PAUSE_MILLIS = 1_000;
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 
     private final Invocation invocation;
@@ -40,18 +37,15 @@ final class DiagnosisWatcher {
 
     int run() throws CommandException {
         Cluster cluster = invocation.cluster();
-        CountDownLatch end = new CountDownLatch(1);
-        try (Registration _ = invocation.session().interrupts().on(end::countDown)) {
+        try (Pauses pauses = new Pauses(invocation.session())) {
             DiagnosisChange last = new DiagnosisChange(Instant.EPOCH, "", 0, "");
             do {
                 DiagnosisChange now = diagnose(cluster);
                 if (!now.isSameAs(last)) {
-                    invocation.show(now, DiagnosisWatcher::print);
+                    invocation.showNamed(now, DiagnosisWatcher::print);
                     last = now;
                 }
-            } while (!end.await(PAUSE_SECONDS, TimeUnit.SECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            } while (pauses.pause(PAUSE_MILLIS));
         }
         return ExitCode.OK;
     }

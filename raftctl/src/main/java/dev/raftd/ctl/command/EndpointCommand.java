@@ -1,5 +1,6 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.MemberIds;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -103,12 +104,21 @@ final class EndpointCommand implements Configured {
         }
     }
 
-    @Command(name = "status", description = "Shows the same as 'raftctl status'. With -w json, prints etcdctl's status of each endpoint.")
+    @Command(name = "status", description = {"Shows the same as 'raftctl status', but exits with status 1 if an endpoint does not answer.",
+            "With -w json, prints etcdctl's status of each endpoint."})
     private final class EndpointStatusCommand implements Callable<Integer> {
         @Override
         public Integer call() throws CommandException, RequestException {
             if (!invocation.isEtcdctlJson()) {
-                return new StatusCommand(invocation).call();
+                ClusterSurvey survey = new StatusCommand(invocation).show();
+                List<String> silent = allMembers
+                        ? survey.silentIds().stream().map(MemberIds::member).toList()
+                        : survey.silentEndpoints().stream().map(Endpoint::url).toList();
+                if (!silent.isEmpty()) {
+                    throw new CommandException(ExitCode.REFUSED, "unreachable", "no status from " + String.join(", ", silent),
+                            "run 'raftctl why'");
+                }
+                return ExitCode.OK;
             }
             List<MemberAnswer<EndpointStatus>> answers = askAll(
                     client -> new EndpointStatus(client.connected().url(), EtcdctlJson.of(new EtcdGateway(client).status())));

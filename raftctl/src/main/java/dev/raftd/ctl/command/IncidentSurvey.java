@@ -26,7 +26,7 @@ final class IncidentSurvey {
         Cluster cluster = invocation.cluster();
         ClusterEvidence survey = new ClusterSurvey(cluster, 0).collect();
         List<IncidentsResponse> members = collect(cluster, survey, sinceMillis);
-        return invocation.show(new IncidentReport(sinceMillis, members, silentMembers(survey, members)), IncidentsView::print);
+        return invocation.showNamed(new IncidentReport(sinceMillis, members, silentMembers(survey, members)), IncidentsView::print);
     }
 
     private static List<Long> silentMembers(ClusterEvidence survey, List<IncidentsResponse> members) {

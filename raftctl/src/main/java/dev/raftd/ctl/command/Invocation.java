@@ -5,16 +5,21 @@ import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.EtcdGateway;
 import dev.raftd.ctl.client.Login;
+import dev.raftd.ctl.client.MemberNames;
 import dev.raftd.ctl.client.TlsException;
 import dev.raftd.ctl.client.TlsFiles;
 import dev.raftd.ctl.command.Session.SessionDefaults;
 import dev.raftd.ctl.output.Format;
 import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.shell.ShellState;
 import dev.raftd.text.TextInput;
+import dev.raftd.why.ClusterEvidence;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Context of one command line: the session, and this line's global options, which override the session's defaults.
@@ -95,7 +100,37 @@ final class Invocation {
     }
 
     Cluster cluster() throws CommandException {
-        return session.cluster(settings());
+        Cluster all = session.cluster(settings());
+        return chosenEndpoint().map(all::startingAt).orElse(all);
+    }
+
+    /// Like [#cluster], but after `connect` without failover, for the commands that are about one member.
+    Cluster member() throws CommandException {
+        Cluster all = session.cluster(settings());
+        return chosenEndpoint().map(endpoint -> all.with(List.of(endpoint), all.timeout())).orElse(all);
+    }
+
+    private Optional<Endpoint> chosenEndpoint() {
+        return Optional.ofNullable(root.endpoints == null ? session.connection() : null).map(ShellState.Connection::endpoint);
+    }
+
+    /// On a terminal, an output that shows members by their names.
+    LineOutput named(LineOutput to) throws CommandException {
+        return named(to, MemberNames.onDemand(cluster()));
+    }
+
+    private LineOutput named(LineOutput to, UnaryOperator<String> names) {
+        return session.isTerminal() && !isJson() ? to.withNames(names) : to;
+    }
+
+    /// Like [#show], with the members' names on a terminal.
+    <T> int showNamed(T record, BiConsumer<T, LineOutput> table) throws CommandException {
+        return show(record, table, named(out()));
+    }
+
+    /// Needs no further request, which could wait for a silent member.
+    <T> int showNamed(T record, ClusterEvidence survey, BiConsumer<T, LineOutput> table) {
+        return show(record, table, named(out(), new MemberNames(survey.evidence().stream().flatMap(e -> e.members().stream()).toList())));
     }
 
     EtcdGateway gateway() throws CommandException {

@@ -1,11 +1,16 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Journey;
+import dev.raftd.api.OverwrittenResponse.OverwrittenRange;
+import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.Glyphs;
 import dev.raftd.ctl.view.JourneyDiagram;
 import dev.raftd.ctl.view.JourneyView;
+import dev.raftd.why.CauseCode;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -48,7 +53,8 @@ final class JourneyCommand implements Callable<Integer> {
         if (choice.index != null && choice.index < 1) {
             throw CommandException.usage("usage", "INDEX must be 1 or more", "find an index with 'raftctl log'");
         }
-        Journey journey = invocation.cluster().journey(choice.index, choice.key);
+        Cluster cluster = invocation.cluster();
+        Journey journey = choice.index == null ? cluster.journey(null, choice.key) : withOverwritten(cluster, choice.index);
         if (mermaid) {
             JourneyDiagram.print(journey, invocation.out());
         } else {
@@ -57,12 +63,24 @@ final class JourneyCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    static void show(Invocation invocation, Journey journey) {
+    /// A member records only the latest entry at an index.
+    private static Journey withOverwritten(Cluster cluster, long index) throws RequestException {
+        Journey journey;
+        try {
+            journey = cluster.journey(index, null);
+        } catch (RequestException e) {
+            List<OverwrittenRange> lost = e.is(ErrorCode.JOURNEY_NOT_RECORDED) ? OverwrittenSurvey.collect(cluster, index) : List.of();
+            throw lost.isEmpty() ? e : e.reworded(lost.getLast().sentence(), CauseCode.OVERWRITTEN.next());
+        }
+        return journey.withNotes(OverwrittenSurvey.collect(cluster, index).stream().map(OverwrittenRange::sentence).toList());
+    }
+
+    static void show(Invocation invocation, Journey journey) throws CommandException {
         Session session = invocation.session();
         if (invocation.isJson()) {
             session.out().json(journey);
         } else {
-            JourneyView.print(journey, Glyphs.of(session.environment()), session.diagramOut());
+            JourneyView.print(journey, Glyphs.of(session.environment()), invocation.named(session.diagramOut()));
         }
     }
 }

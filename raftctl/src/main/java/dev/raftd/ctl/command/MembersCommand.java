@@ -32,7 +32,7 @@ final class MembersCommand implements Callable<Integer>, Configured {
         if (invocation.isEtcdctlJson()) {
             return invocation.showJson(EtcdctlJson.of(invocation.gateway().members()));
         }
-        return invocation.show(MembersSurvey.collect(invocation.cluster()), MembersView::print);
+        return invocation.showNamed(MembersSurvey.collect(invocation.cluster()), MembersView::print);
     }
 
     @Command(name = "list", description = "Lists the members.")

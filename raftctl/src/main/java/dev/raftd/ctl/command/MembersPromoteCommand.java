@@ -11,8 +11,8 @@ import picocli.CommandLine.Parameters;
 final class MembersPromoteCommand implements Callable<Integer> {
     private final Invocation invocation;
 
-    @Parameters(index = "0", paramLabel = "ID", converter = MemberIdConverter.class, description = "Id of the member.")
-    private long id;
+    @Parameters(index = "0", paramLabel = "ID", converter = MemberArgument.Converter.class, description = MemberArgument.DESCRIPTION)
+    private MemberArgument member = MemberArgument.LEADER;
 
     @Mixin
     private MembershipChangeOptions options = new MembershipChangeOptions();
@@ -23,6 +23,6 @@ final class MembersPromoteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        return options.run(invocation, MembershipChange.promote(id));
+        return options.run(invocation, MembershipChange.promote(member.resolve(invocation)));
     }
 }

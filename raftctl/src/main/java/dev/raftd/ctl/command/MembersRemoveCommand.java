@@ -14,8 +14,8 @@ import picocli.CommandLine.Parameters;
 final class MembersRemoveCommand implements Callable<Integer> {
     private final Invocation invocation;
 
-    @Parameters(index = "0", paramLabel = "ID", converter = MemberIdConverter.class, description = "Id of the member.")
-    private long id;
+    @Parameters(index = "0", paramLabel = "ID", converter = MemberArgument.Converter.class, description = MemberArgument.DESCRIPTION)
+    private MemberArgument member = MemberArgument.LEADER;
 
     @Mixin
     private MembershipChangeOptions options = new MembershipChangeOptions();
@@ -26,7 +26,7 @@ final class MembersRemoveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        MembershipChange removal = MembershipChange.remove(id);
+        MembershipChange removal = MembershipChange.remove(member.resolve(invocation));
         options.confirmLostFaultTolerance(invocation, removal);
         return options.run(invocation, removal);
     }

@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
 final class MembersReplaceCommand implements Callable<Integer> {
     private final Invocation invocation;
 
-    @Parameters(index = "0", paramLabel = "OLD", converter = MemberIdConverter.class, description = "Id of the member to replace.")
-    private long oldId;
+    @Parameters(index = "0", paramLabel = "OLD", converter = MemberArgument.Converter.class, description = "Id or name of the member to replace.")
+    private MemberArgument old = MemberArgument.LEADER;
 
     @Parameters(index = "1", paramLabel = "NEW=PEERURL", converter = NewMemberConverter.class, //
             description = "Id of the new member, which must never have been used before, and its peer URL.")
@@ -33,6 +33,7 @@ final class MembersReplaceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        return options.run(invocation, MembershipChange.replace(oldId, new MemberReplaceRequest(member.id(), member.peerUrl())));
+        return options.run(invocation,
+                MembershipChange.replace(old.resolve(invocation), new MemberReplaceRequest(member.id(), member.peerUrl())));
     }
 }

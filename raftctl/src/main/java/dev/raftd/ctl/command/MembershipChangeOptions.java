@@ -26,13 +26,13 @@ final class MembershipChangeOptions {
     int run(Invocation invocation, MembershipChange change) throws CommandException, RequestException {
         if (dryRun) {
             ChangePreview preview = invocation.cluster().preview(change);
-            invocation.show(preview, ChangeView::print);
+            invocation.showNamed(preview, ChangeView::print);
             return preview.refusal() == null || preview.forceable() && force ? ExitCode.OK : ExitCode.REFUSED;
         }
         if (force) {
             confirmForcedChange(invocation, change);
         }
-        return invocation.show(invocation.cluster().change(change, force), MembersView::changed);
+        return invocation.showNamed(invocation.cluster().change(change, force), MembersView::changed);
     }
 
     /// Asks for confirmation if the cluster can survive a failure now but could not after the change.
@@ -52,7 +52,7 @@ final class MembershipChangeOptions {
         if (!session.isTerminal()) {
             throw new CommandException(ExitCode.REFUSED, "not_confirmed", risk, "nothing was changed; use --yes to do it anyway");
         }
-        session.err().line(Printable.line(risk));
+        invocation.named(session.err()).line(Printable.line(risk));
         if (!session.confirm("Remove the member?")) {
             throw notConfirmed();
         }
@@ -68,7 +68,7 @@ final class MembershipChangeOptions {
             return;
         }
         Session session = invocation.session();
-        LineOutput err = session.err();
+        LineOutput err = invocation.named(session.err());
         err.line(Printable.line("forced: " + preview.change() + ": " + preview.refusal()));
         err.line(Printable.line("risk: " + preview.risk()));
         if (session.isTerminal() && !yes && !session.confirm("Continue anyway?")) {

@@ -44,7 +44,7 @@ final class ReadyCommand implements Callable<Integer> {
         if (last != null && last < min) {
             throw CommandException.usage("usage", "--last must be " + min + " or more", "see 'raftctl ready --help'");
         }
-        Cluster cluster = invocation.cluster();
+        Cluster cluster = invocation.member();
         if (follow) {
             return follow(cluster);
         }

@@ -40,7 +40,7 @@ final class RecordSaveCommand implements Callable<Integer> {
     }
 
     private RecordingView.RecordingSummary writeTo(OutputStream out) throws CommandException, RequestException {
-        byte[] bytes = invocation.cluster().recordingBytes();
+        byte[] bytes = invocation.member().recordingBytes();
         try {
             Recording recording = Recording.parse(bytes);
             out.write(bytes);

@@ -1,5 +1,7 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.ctl.shell.ShellState;
+import dev.raftd.ctl.dev.DevFaults;
 import dev.raftd.ctl.client.ClientSecurity;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
@@ -42,6 +44,8 @@ public final class Session implements AutoCloseable {
     private final Interrupts interrupts;
     private @Nullable MemberConnections transport;
     private @Nullable Cluster cluster;
+    private @Nullable DevFaults faults;
+    private ShellState.@Nullable Connection connection;
 
     /// Defaults for the global options.
     ///
@@ -104,6 +108,25 @@ public final class Session implements AutoCloseable {
         Cluster fresh = new Cluster(transport.with(security), endpoints, wanted.timeout);
         cluster = endpoints.equals(settings.endpoints) || settings.endpoints.isEmpty() ? fresh : cached;
         return fresh;
+    }
+
+    /// Null outside the shell of `raftctl dev`.
+    @Nullable
+    DevFaults faults() {
+        return faults;
+    }
+
+    void control(@Nullable DevFaults ofDev) {
+        faults = ofDev;
+    }
+
+    /// Null unless `connect` has chosen a member.
+    ShellState.@Nullable Connection connection() {
+        return connection;
+    }
+
+    void connect(ShellState.@Nullable Connection chosen) {
+        connection = chosen;
     }
 
     /// Standard input, or null if a shell reads it.

@@ -31,7 +31,7 @@ final class ShellCommand implements Callable<Integer> {
     }
 
     /// Runs a shell with these settings until its input ends.
-    static int open(Session session, SessionDefaults settings) throws CommandException {
+    private static int open(Session session, SessionDefaults settings) throws CommandException {
         InputStream in = session.in();
         if (in == null) {
             throw CommandException.usage("usage", "a shell cannot start another shell", "leave this one with 'exit'");
@@ -41,6 +41,7 @@ final class ShellCommand implements Callable<Integer> {
 
     private static int script(Session session, SessionDefaults settings, InputStream in) {
         try (Session shell = session.script(settings, in)) {
+            shell.control(session.faults());
             return new Shell(new CommandTree(shell), shell.err()).script(in);
         }
     }
@@ -48,6 +49,7 @@ final class ShellCommand implements Callable<Integer> {
     private static int interactive(Session session, SessionDefaults settings) throws CommandException {
         return LineInput.onTerminal(session, (open, out, interrupts) -> {
             try (Session shell = session.shell(settings, open, out, interrupts)) {
+                shell.control(session.faults());
                 Cluster cluster = shell.cluster(settings);
                 out.line(Style.FAINT, "raftctl " + VersionCommand.ProgramVersion.current().raftctl() + " at " + cluster.connected()
                         + "; 'help' lists commands, Ctrl-D exits");

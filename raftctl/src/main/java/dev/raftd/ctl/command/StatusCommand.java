@@ -1,9 +1,16 @@
 package dev.raftd.ctl.command;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.dev.DevFaults;
+import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.output.Style;
 import dev.raftd.ctl.view.ClusterStatus;
 import dev.raftd.ctl.view.StatusView;
+import dev.raftd.why.ClusterEvidence;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
@@ -24,8 +31,29 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException {
+        var _ = show();
+        return ExitCode.OK;
+    }
+
+    /// @param faults those of `raftctl dev`
+    private record StatusReport(@JsonUnwrapped ClusterStatus status, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> faults) {
+        void print(LineOutput out) {
+            if (!faults.isEmpty()) {
+                out.line(Style.BAD, "faults: " + String.join("; ", faults) + " ('heal' ends them)");
+            }
+            StatusView.print(status, out);
+        }
+    }
+
+    /// Returns the finished survey.
+    ClusterSurvey show() throws CommandException {
         Cluster cluster = invocation.cluster();
         Duration timeout = cluster.security().usesTls() || cluster.security().login() != null ? SECURE_SURVEY_TIMEOUT : SURVEY_TIMEOUT;
-        return invocation.show(ClusterStatus.of(ClusterSurvey.within(timeout, cluster).collect()), StatusView::print);
+        ClusterSurvey survey = ClusterSurvey.within(timeout, cluster);
+        ClusterEvidence evidence = survey.collect();
+        DevFaults faults = invocation.session().faults();
+        invocation.showNamed(new StatusReport(ClusterStatus.of(evidence), faults == null ? List.of() : faults.active()), evidence,
+                StatusReport::print);
+        return survey;
     }
 }

@@ -19,8 +19,8 @@ final class TransferCommand implements Callable<Integer> {
 
     private final Invocation invocation;
 
-    @Parameters(index = "0", paramLabel = "ID", converter = MemberIdConverter.class, description = "Id of the member.")
-    private long id;
+    @Parameters(index = "0", paramLabel = "ID", converter = MemberArgument.Converter.class, description = MemberArgument.DESCRIPTION)
+    private MemberArgument member = MemberArgument.LEADER;
 
     TransferCommand(Invocation invocation) {
         this.invocation = invocation;
@@ -29,16 +29,17 @@ final class TransferCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandException, RequestException {
         Cluster cluster = invocation.cluster();
-        if (isDown(cluster)) {
+        long id = member.resolve(invocation);
+        if (isDown(cluster, id)) {
             throw new CommandException(ExitCode.REFUSED, ErrorCode.TRANSFER_FAILED.toString(),
                     MemberIds.member(id) + " is down: it does not respond, and the leader has no connection to it",
                     "start it, or choose a member that responds in 'raftctl status'");
         }
-        return invocation.show(cluster.transfer(id), MembersView::transferred);
+        return invocation.showNamed(cluster.transfer(id), MembersView::transferred);
     }
 
     /// Requires the leader's evidence too, because a firewall may hide a healthy member from this client.
-    private boolean isDown(Cluster cluster) {
+    private static boolean isDown(Cluster cluster, long id) {
         try {
             List<Evidence> answers = ClusterSurvey.within(SURVEY_TIMEOUT, cluster).collect().evidence();
             return answers.stream().noneMatch(member -> member.id() == id) && answers.stream().filter(member -> member.leading() != null)

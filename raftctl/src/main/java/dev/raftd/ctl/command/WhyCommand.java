@@ -1,5 +1,8 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.why.Diagnosis;
+import dev.raftd.ctl.output.Style;
+import dev.raftd.why.LostEntries;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.view.CauseExplanation;
@@ -113,8 +116,17 @@ final class WhyCommand implements Callable<Integer> {
         Cluster cluster = invocation.cluster();
         ClusterSurvey survey = new ClusterSurvey(cluster, index == null ? 0 : index);
         ClusterEvidence evidence = survey.collectOrWaiting();
-        return invocation.show(WhyReport.of(Why.diagnose(evidence, question), evidence, cluster, survey.liveEndpoints()), (report, out) -> {
+        Diagnosis diagnosis = Why.diagnose(evidence, question);
+        if (index != null) {
+            diagnosis = LostEntries.addTo(diagnosis, evidence, OverwrittenSurvey.collect(cluster, survey.liveEndpoints(), index, index));
+        }
+        long term = invocation.session().isTerminal() ? LostEntries.currentTerm(evidence) : 0;
+        return invocation.showNamed(WhyReport.of(diagnosis, evidence, cluster, survey.liveEndpoints()), evidence, (report, out) -> {
             report.print(out);
+            if (term != 0) {
+                // the only member that had a lost proposal may be down, or may have restarted
+                out.line(Style.FAINT, "entry " + index + " has term " + term + "; a proposal with another term is not this entry");
+            }
             if (!evidence.evidence().isEmpty()) {
                 StatusView.slowWatches(ClusterStatus.of(evidence), out);
             }
@@ -168,7 +180,7 @@ final class WhyCommand implements Callable<Integer> {
         }
         return lease != null
                 ? invocation.show(LeaseReport.of(cluster, lease), LeaseReport::print)
-                : invocation.show(WatchReport.of(ClusterStatus.of(new ClusterSurvey(cluster, 0).collect())), WatchReport::print);
+                : invocation.showNamed(WatchReport.of(ClusterStatus.of(new ClusterSurvey(cluster, 0).collect())), WatchReport::print);
     }
 
     private int explain(String code) throws CommandException {

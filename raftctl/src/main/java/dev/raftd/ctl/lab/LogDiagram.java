@@ -19,6 +19,7 @@ import java.util.stream.LongStream;
 ///     member        term | 2    3    4    5
 ///        1 leader      3 |<1>  [1]  (3)   3+      <snapshot>  [applied]  (committed)   3 uncommitted   + not stored
 final class LogDiagram {
+    static final String LEGEND = "term t: <t> snapshot  [t] applied  (t) committed  t+ not stored  t~ being stored";
     private static final String ROW = "%4s %-12s %4s %s";
     private static final String HEADER = "%-17s %4s %s";
     private static final int FIRST_CELL_COLUMN = 24;
@@ -51,7 +52,7 @@ final class LogDiagram {
         if (!columns.indexes().isEmpty() && columns.indexes().getFirst() > firstIndex()) {
             line(text, "indexes before " + columns.indexes().getFirst() + " are not drawn");
         }
-        line(text, "term t: <t> snapshot  [t] applied  (t) committed  t+ not stored  t~ being stored");
+        line(text, LEGEND);
         nodes.stream().filter(NodeState::isUp).filter(n -> n.basic().state() == StateType.LEADER).forEach(n -> progress(text, n));
         lineIfNotEmpty(text, "partition: ", lab.partition());
         lineIfNotEmpty(text, "to do: ", pendingWork());
@@ -143,10 +144,15 @@ final class LogDiagram {
             return "";
         }
         String stable = node.isStable(index) ? "" : index < node.log().unstable().offsetInProgress() ? "~" : "+";
-        if (index <= node.basic().applied()) {
-            return "[" + entry.term() + "]" + stable;
+        return cell(entry.term(), index <= node.basic().applied(), index <= node.basic().commit(), stable);
+    }
+
+    /// An entry as [#LEGEND] explains it.
+    static String cell(long term, boolean isApplied, boolean isCommitted, String storageMark) {
+        if (isApplied) {
+            return "[" + term + "]" + storageMark;
         }
-        return index <= node.basic().commit() ? "(" + entry.term() + ")" + stable : (" " + entry.term() + " " + stable).stripTrailing();
+        return isCommitted ? "(" + term + ")" + storageMark : (" " + term + " " + storageMark).stripTrailing();
     }
 
     private String padded(String cell) {

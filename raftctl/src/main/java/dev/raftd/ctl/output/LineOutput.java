@@ -3,6 +3,7 @@ package dev.raftd.ctl.output;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.function.IntSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /// Prints lines in UTF-8 and flushes each one.
@@ -10,6 +11,7 @@ public final class LineOutput {
     private final PrintStream stream;
     private final boolean colour;
     private final IntSupplier columns;
+    private final UnaryOperator<String> names;
 
     /// Output of unlimited width, such as a file.
     public LineOutput(PrintStream stream, boolean colour) {
@@ -18,18 +20,33 @@ public final class LineOutput {
 
     /// @param columns current width of the terminal, 0 if it is unknown or unlimited
     public LineOutput(PrintStream stream, boolean colour, IntSupplier columns) {
+        this(stream, colour, columns, UnaryOperator.identity());
+    }
+
+    private LineOutput(PrintStream stream, boolean colour, IntSupplier columns, UnaryOperator<String> names) {
+        this.names = names;
         this.stream = stream;
         this.colour = colour;
         this.columns = columns;
     }
 
+    /// The same output, with member ids replaced in lines and tables.
+    public LineOutput withNames(UnaryOperator<String> idsToNames) {
+        return new LineOutput(stream, colour, columns, idsToNames);
+    }
+
+    /// The text as it will be printed, for callers that align it.
+    public String named(String text) {
+        return names.apply(text);
+    }
+
     public void line(String text) {
-        stream.print(text + "\n");
-        stream.flush();
+        line(Style.PLAIN, text);
     }
 
     public void line(Style style, String text) {
-        line(colour ? style.on(text) : text);
+        stream.print((colour ? style.on(named(text)) : named(text)) + "\n");
+        stream.flush();
     }
 
     public void table(TextTable table) {

@@ -74,6 +74,7 @@ public final class TextTable {
     }
 
     void print(LineOutput out) {
+        rows.forEach(row -> row.cells.replaceAll(out::named));
         Layout layout = new Layout(widths(), out.columnsMax());
         out.line(Style.HEADING, layout.format(headings));
         for (TextRow row : rows) {

@@ -1,5 +1,11 @@
 package dev.raftd.ctl.shell;
 
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import dev.raftd.MemberIds;
+import dev.raftd.api.Member;
+import dev.raftd.ctl.client.MemberNames;
+import java.util.function.Supplier;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.StatusResponse.RaftLogStatus;
@@ -35,14 +41,19 @@ final class ClusterLookup implements AutoCloseable {
     private static final Duration COMPLETION_WAIT = Duration.ofSeconds(2);
     private static final Duration COMPLETION_HEDGE_WINDOW = Duration.ofMillis(500);
     private static final int KEYS_MAX = 200;
-    private static final String UNREACHABLE = "raft (unreachable)> ";
 
     private final Cluster cluster;
     private final Cluster completion;
+    private final Supplier<ShellState> state;
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
     private @Nullable Future<?> promptRequest;
 
     ClusterLookup(Cluster cluster) {
+        this(cluster, () -> ShellState.NONE);
+    }
+
+    ClusterLookup(Cluster cluster, Supplier<ShellState> state) {
+        this.state = state;
         this.cluster = cluster;
         completion = cluster.hedgingWithin(COMPLETION_HEDGE_WINDOW);
     }
@@ -54,27 +65,33 @@ final class ClusterLookup implements AutoCloseable {
             promptRequest.cancel(true);
         }
         CompletableFuture<String> text = new CompletableFuture<>();
-        AtomicReference<String> provisional = new AtomicReference<>(UNREACHABLE);
+        ShellState now = state.get();
+        ShellState.Connection chosen = now.connection();
+        Cluster members = chosen == null ? cluster.hedgingWithin(wait) : cluster.with(List.of(chosen.endpoint()), cluster.timeout());
+        String unreachable = "raft " + (chosen == null ? "" : chosen.label() + " ") + "(unreachable)> ";
+        String faults = now.faults().isEmpty() ? "" : "[" + String.join("; ", now.faults()) + "] ";
+        AtomicReference<String> provisional = new AtomicReference<>(unreachable);
         promptRequest = executor
-                .submit(() -> text.completeAsync(() -> promptText(cluster.hedgingWithin(wait), provisional), Runnable::run));
+                .submit(() -> text.completeAsync(() -> faults + promptText(members, unreachable, provisional), Runnable::run));
         var _ = await(wait, text);
-        return new Prompt(provisional.get(), text);
+        return new Prompt(faults + provisional.get(), text);
     }
 
-    private static String promptText(Cluster members, AtomicReference<String> provisional) {
+    private static String promptText(Cluster members, String unreachable, AtomicReference<String> provisional) {
         try {
             StatusResponse status = members.status();
+            UnaryOperator<String> names = MemberNames.onDemand(members);
             for (int i = 0; i < LEADER_POLLS && status.raft().lead() == 0; i++) {
-                provisional.set(prompt(status));
+                provisional.set(names.apply(prompt(status)));
                 LockSupport.parkNanos(LEADER_POLL_NANOS);
                 status = members.status();
             }
-            return prompt(status);
+            return names.apply(prompt(status));
         } catch (RequestException e) {
             if (e.is(ErrorCode.UNAUTHENTICATED) || e.is(ErrorCode.PERMISSION_DENIED)) {
                 return "raft (not logged in)> ";
             }
-            return e.problem().code().equals(RequestException.TLS_FAILED) ? "raft (TLS failed)> " : UNREACHABLE;
+            return e.problem().code().equals(RequestException.TLS_FAILED) ? "raft (TLS failed)> " : unreachable;
         }
     }
 
@@ -87,8 +104,15 @@ final class ClusterLookup implements AutoCloseable {
                 + ")> ";
     }
 
+    /// The words that can name a member.
     List<String> memberIds() {
-        return candidates(() -> completion.members().members().stream().map(m -> Long.toUnsignedString(m.id())).toList());
+        List<String> known = candidates(() -> {
+            List<Member> members = completion.members().members();
+            MemberNames names = new MemberNames(members);
+            return members.stream().map(member -> names.label(member.id())).toList();
+        });
+        List<String> started = state.get().devIds().stream().map(MemberIds::text).toList();
+        return Stream.of(known, started, List.of(MemberNames.LEADER)).flatMap(List::stream).distinct().toList();
     }
 
     /// Empty unless the user has the role root.

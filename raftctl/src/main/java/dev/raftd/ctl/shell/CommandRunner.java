@@ -15,4 +15,8 @@ public interface CommandRunner {
 
     /// The model of all commands, for completion.
     CommandSpec commands();
+
+    default ShellState state() {
+        return ShellState.NONE;
+    }
 }

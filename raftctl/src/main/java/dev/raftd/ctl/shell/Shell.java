@@ -35,7 +35,7 @@ public final class Shell {
 
     /// See [Repl#interactive].
     public int interactive(Terminal terminal, Cluster cluster, Interrupts interrupts, @Nullable Path history) {
-        try (ClusterLookup lookup = new ClusterLookup(cluster)) {
+        try (ClusterLookup lookup = new ClusterLookup(cluster, runner::state)) {
             return new Repl(new Commands(cluster, lookup)).interactive(terminal, interrupts, history);
         }
     }
@@ -117,7 +117,8 @@ public final class Shell {
                 return reportUnclosedQuote(line);
             }
             String operator = words.firstOperator(line);
-            if (operator != null) {
+            // as in the lab, the groups of a partition may have spaces between them
+            if (operator != null && !words.texts().getFirst().equals("partition")) {
                 err.line(Printable.line("raftctl: usage: this shell has no redirection or pipes ('"
                         + (SecretWords.occurIn(line) ? operator.substring(0, 1) : operator)
                         + "'); run the command in your system shell, or quote the argument"));

@@ -85,7 +85,8 @@ final class WordCompleter {
             case "USER" -> lookup.users().stream();
             case "ROLE" -> lookup.roles().stream();
             // lease ids have the same label, but are strings
-            case "ID" -> argument.type() == long.class ? lookup.memberIds().stream() : Stream.of();
+            case "ID", "OLD" -> argument.type() == String.class ? Stream.of() : lookup.memberIds().stream();
+            case "GROUPS" -> lookup.memberIds().stream().map(id -> word.replaceFirst("[^,|]*$", "") + id);
             default -> Stream.of();
         };
     }

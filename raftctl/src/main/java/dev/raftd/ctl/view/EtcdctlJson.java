@@ -16,7 +16,7 @@ public final class EtcdctlJson {
     /// The gateway quotes 64-bit numbers; etcdctl does not.
     private static final Set<String> NUMBERS = Set.of("cluster_id", "member_id", "revision", "raft_term", "create_revision", "mod_revision",
             "lease", "count", "deleted", "ID", "TTL", "grantedTTL", "dbSize", "dbSizeInUse", "dbSizeQuota", "leader", "raftIndex",
-            "raftTerm", "raftAppliedIndex", "authRevision");
+            "raftTerm", "raftAppliedIndex", "authRevision", "memberID");
 
     private EtcdctlJson() {}
 
@@ -34,6 +34,12 @@ public final class EtcdctlJson {
                 permission.put("permType", permissions.get(i).type() == PermissionType.WRITE ? 1 : 2);
             }
         }
+        return of(response);
+    }
+
+    /// etcdctl prints the type of an alarm as a number.
+    public static ObjectNode alarms(ObjectNode response) {
+        response.path("alarms").forEach(alarm -> ((ObjectNode) alarm).put("alarm", alarm.path("alarm").asText().equals("NOSPACE") ? 1 : 2));
         return of(response);
     }
 

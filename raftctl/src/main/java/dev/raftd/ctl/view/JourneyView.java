@@ -110,7 +110,8 @@ public final class JourneyView {
     private void row(JourneyMember member, JourneyStage stage) {
         boolean critical = isCritical(member, stage);
         long startNanos = StageWait.startNanos(journey, member, stage);
-        String name = stage.stage() + (stage.peer() == 0 || stage.stage().equals("committed") ? "" : " " + MemberIds.text(stage.peer()));
+        String name = stage.stage()
+                + (stage.peer() == 0 || stage.stage().equals("committed") ? "" : " " + out.named(MemberIds.text(stage.peer())));
         String took = startNanos < 0 ? "" : "+" + glyphs.nanos(stage.nanos() - startNanos);
         String text = (critical ? "* " : "  ") + padRight(name, 20) + padLeft(glyphs.nanos(stage.nanos()), 9) + padLeft(took, 10) + " "
                 + glyphs.edge() + bar(startNanos < 0 ? stage.nanos() : startNanos, stage.nanos(), critical) + glyphs.edge();

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.view;
 
+import java.util.ArrayList;
 import dev.raftd.MemberIds;
 import dev.raftd.api.Member.PendingRole;
 import dev.raftd.api.Member;
@@ -16,11 +17,17 @@ public final class MembersView {
     private MembersView() {}
 
     public static void print(MembersResponse answer, LineOutput out) {
-        TextTable table = new TextTable("ID", "ROLE", "LEADER", "PEER URL", "CLIENT URL");
+        boolean hasNames = answer.members().stream().map(member -> MemberIds.text(member.id())).anyMatch(id -> !out.named(id).equals(id));
+        TextTable table = hasNames
+                ? new TextTable("NAME", "ID", "ROLE", "LEADER", "PEER URL", "CLIENT URL")
+                : new TextTable("ID", "ROLE", "LEADER", "PEER URL", "CLIENT URL");
         for (Member member : answer.members()) {
-            table.row(member.leader() ? Style.GOOD : Style.PLAIN, Long.toUnsignedString(member.id()),
-                    member.learner() ? "learner" : "voter",
-                    ViewText.yesOrNo(member.leader()), member.peerUrl(), member.clientUrl() == null ? "-" : member.clientUrl());
+            List<String> cells = new ArrayList<>(List.of(MemberIds.text(member.id()), member.learner() ? "learner" : "voter",
+                    ViewText.yesOrNo(member.leader()), member.peerUrl(), member.clientUrl() == null ? "-" : member.clientUrl()));
+            if (hasNames) {
+                cells.add(1, "0x" + Long.toHexString(member.id()));
+            }
+            table.row(member.leader() ? Style.GOOD : Style.PLAIN, cells.toArray());
         }
         out.table(table);
         pendingRoles(answer.members(), out);

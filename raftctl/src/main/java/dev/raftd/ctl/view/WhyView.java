@@ -1,5 +1,6 @@
 package dev.raftd.ctl.view;
 
+import java.util.function.UnaryOperator;
 import dev.raftd.MemberIds;
 import dev.raftd.api.RecoveryAdvice;
 import dev.raftd.ctl.output.LineOutput;
@@ -45,7 +46,8 @@ public final class WhyView {
         advice.evidence().forEach(line -> out.line(Printable.line("          " + line)));
         if (!advice.script().isEmpty()) {
             out.line("");
-            advice.script().forEach(line -> out.line(Printable.line("    " + line)));
+            LineOutput verbatim = out.withNames(UnaryOperator.identity());
+            advice.script().forEach(line -> verbatim.line(Printable.line("    " + line)));
         }
     }
 

@@ -668,4 +668,18 @@ class CommandsTest {
         assertThat(Ctl.at(member.url()).input("create(\"owner\") = 0\n\nget owner\n").run("txn").out())
                 .isEqualTo("all conditions held  revision 7\n(no key found)\n");
     }
+
+    @Test
+    void helpListsACommandsOwnOptionsFirst() {
+        assertThat(Ctl.alone().run("put", "--help").out().split("Shared options:")).satisfiesExactly(
+                own -> assertThat(own).contains("--lease", "--prev").doesNotContain("--cacert", "--key"),
+                shared -> assertThat(shared.lines().filter(line -> line.matches(" {2,6}-.*"))).hasSize(11));
+        assertThat(Ctl.alone().run("help", "journey").out().split("Shared options:")[1]).doesNotContain("--key=");
+    }
+
+    @Test
+    void clearWritesOnlyToATerminal() {
+        assertThat(Ctl.alone().onTerminal().run("clear").out()).isEqualTo("\u001b[H\u001b[2J");
+        assertThat(Ctl.alone().run("clear")).isEqualTo(new Run(0, "", ""));
+    }
 }

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `raftctl dev` with a fake raftd.
 class DevTest {
@@ -165,5 +167,34 @@ class DevTest {
         assertThatThrownBy(() -> DevCommand.raftd(Map.of("RAFTD_HOME", "/a"), "/b"))
                 .hasMessage("/b/bin/raftd does not exist or is not executable");
         assertThat(Ctl.alone().run("dev", "--members", "0").status()).isEqualTo(2);
+    }
+
+    @Test
+    void refusesBadFaultsWithoutChangingAnything() throws IOException {
+        installFakeRaftd();
+        Run run = ctl().input("""
+                kill 3
+                partition 1,2
+                partition 1|1
+                partition 1||2
+                delay 1 3s
+                slow-disk 1 1m
+                kill 1 -e http://127.0.0.1:1
+                get k
+                """).run("dev", "--members", "2");
+        assertThat(run.err())
+                .containsSubsequence("runs no member 3; use one of 1, 2", "puts all members in one group", "names member 1 twice",
+                        "in '1||2', '' is not a member id", "use 2s or less", "use 10s or less", "without -e")
+                .hasLineCount(7);
+        assertThat(run.out()).isEqualTo("served\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kill 1", "start 1", "pause 1", "resume 1", "partition 1|2", "delay 1 1s", "slow-disk 1 1s", "hold-apply 1",
+            "heal"})
+    void aFaultOutsideDevSaysWhatItNeeds(String line) {
+        Run run = ctl().run(line.split(" "));
+        assertThat(run.status()).isEqualTo(2);
+        assertThat(run.err()).contains("'" + line.split(" ")[0] + "' needs", "run 'raftctl dev'");
     }
 }

@@ -207,4 +207,31 @@ class EtcdctlHabitsIT {
         String export = etcdctl(SERVERS.getFirst(), "", "get", "x", "--prefix", "-w", "json").out();
         assertThat(raftctl(export, "import").out()).startsWith("wrote 0 keys, 3 were unchanged");
     }
+
+    @Test
+    void listsAndDisarmsAlarmsButKeepsAFence() throws Exception {
+        for (Member server : SERVERS) {
+            server.post("/v3/maintenance/alarm", "{\"action\":\"ACTIVATE\",\"memberID\":\"7\",\"alarm\":\"NOSPACE\"}");
+        }
+        assertThat(raftctl("", "alarm", "list").out()).isEqualToIgnoringWhitespace(etcdctl(SERVERS.getFirst(), "", "alarm", "list").out());
+        assertSameJson("", "alarm", "list");
+        for (Member server : SERVERS) {
+            Ctl ctl = Ctl.at(server.clientUrl).patient();
+            assertThat(ctl.run("alarm", "disarm")).isEqualTo(new Run(0, "memberID:7 alarm:NOSPACE\n", ""));
+            server.post("/v3/maintenance/alarm", "{\"action\":\"ACTIVATE\",\"memberID\":\"18446744073709551615\",\"alarm\":\"CORRUPT\"}");
+            assertThat(ctl.run("alarm", "disarm").err()).contains("source_fenced", "nothing was cleared");
+            assertThat(ctl.run("alarm", "disarm", "--force")).isEqualTo(new Run(0, "memberID:18446744073709551615 alarm:CORRUPT\n", ""));
+            assertThat(etcdctl(server, "", "alarm", "list").out()).isEmpty();
+        }
+    }
+
+    @Test
+    void endpointStatusFailsIfAnEndpointIsDown() {
+        String down = TestPorts.reserveUrl();
+        Run run = Ctl.at(SERVERS.getLast().clientUrl, down).run("endpoint", "status");
+        assertThat(run.status()).isEqualTo(1);
+        assertThat(run.out()).contains("Leader");
+        assertThat(run.err()).contains("no status from " + down);
+        assertThat(raftctl("", "endpoint", "status", "--cluster").status()).isZero();
+    }
 }

@@ -246,4 +246,20 @@ final class SecuredMemberIT {
                 ". \"$0/env\" && echo \"$RAFTCTL_ENDPOINTS\" && \"$1\" get k", data, Dist.HOME + "/bin/raftctl");
         assertThat(again.out()).as(again.err()).contains("https://127.0.0.1:").endsWith("\nv\n");
     }
+
+    @Test
+    void aProposalNeedsThePermissionOfAPut() {
+        assertThat(as("alice", "propose other 1").err()).contains("permission_denied").isEqualTo(as("alice", "put other 1").err());
+        assertThat(as("alice", "propose app/a 1").out()).containsPattern("appended  index \\d+  term \\d+\n")
+                .contains("no acknowledgement");
+        assertThat(as("alice", "log --all").err()).contains("permission_denied");
+        assertThat(as("alice", "alarm list")).isEqualTo(new Run(0, "", ""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"members", "status", "why", "log --all", "transfer default", "transfer leader"})
+    void aTerminalShowsNamesAndAPipeShowsIds(String line) {
+        assertThat(client("root").onTerminal().run(line.split(" ")).out()).contains("default").doesNotContainPattern("\\b\\d{13}");
+        assertThat(as("root", line).out()).containsPattern("\\d{13}").doesNotContain("default");
+    }
 }

@@ -1,0 +1,257 @@
+package dev.raftd.ctl.command;
+
+import dev.raftd.DevProtocol;
+import dev.raftd.MemberIds;
+import dev.raftd.api.ErrorCode;
+import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.dev.DevFaults;
+import dev.raftd.ctl.dev.DevMember;
+import dev.raftd.why.CauseCode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// The commands that break and repair the cluster of `raftctl dev`. Each returns when the members have reacted; see [FaultWait].
+@Command(footer = {"", "Works only in the shell of 'raftctl dev', also with a script on its input."})
+abstract class FaultCommand implements Callable<Integer> {
+
+    /// `why` regards shorter delays as normal.
+    private static final Duration NOTICED_MIN = Duration.ofMillis(50);
+
+    final Invocation invocation;
+
+    /// @param sentence what the command has done
+    /// @param causes   the members have noticed the fault when their evidence shows one of these; empty if there is nothing to notice
+    /// @param measuring how long the members need at least to measure the fault
+    record Effect(String sentence, Set<CauseCode> causes, Duration measuring) {
+        Effect(String sentence, Set<CauseCode> causes) {
+            this(sentence, causes, Duration.ZERO);
+        }
+
+        Effect measuredIn(Duration time) {
+            return new Effect(sentence, causes, time);
+        }
+    }
+
+    FaultCommand(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    abstract Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException;
+
+    @Override
+    public Integer call() throws CommandException, RequestException {
+        DevFaults faults = invocation.session().faults();
+        if (faults == null || !invocation.settings().endpoints().equals(invocation.session().settings().endpoints())) {
+            throw CommandException.usage("usage",
+                    "'" + getClass().getAnnotation(Command.class).name()
+                            + "' needs the processes that the shell of 'raftctl dev' has started",
+                    "run 'raftctl dev', and type or pipe the command there, without -e");
+        }
+        try {
+            Effect effect = run(faults);
+            FaultWait wait = new FaultWait(invocation, faults);
+            invocation.show(Map.of("faults", faults.active()), (_, out) -> out.line(effect.sentence));
+            return wait.await(effect) ? ExitCode.OK : ExitCode.INTERRUPTED;
+        } catch (IOException e) {
+            throw new CommandException(ExitCode.IO_ERROR, "io", String.valueOf(e.getMessage()),
+                    "check 'status', and run the command again");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return ExitCode.INTERRUPTED;
+        }
+    }
+
+    DevMember find(MemberArgument argument, DevFaults faults) throws CommandException, RequestException {
+        long id = argument.resolve(invocation);
+        return faults.members().stream().filter(member -> member.id() == id).findFirst()
+                .orElseThrow(() -> new CommandException(ExitCode.NOT_FOUND, ErrorCode.MEMBER_NOT_FOUND.toString(),
+                        "'raftctl dev' runs no " + MemberIds.member(id), "use one of " + MemberIds.list(faults.ids())));
+    }
+
+    private static Set<CauseCode> ifNoticed(Duration delay, CauseCode... causes) {
+        return delay.compareTo(NOTICED_MIN) < 0 ? Set.of() : Set.of(causes);
+    }
+
+    private static void requireAtMost(Duration max, Duration delay, String reason) throws CommandException {
+        if (delay.compareTo(max) > 0) {
+            throw CommandException.usage("usage", "a delay of " + delay.toMillis() + " ms is too long, because " + reason,
+                    "use " + max.toSeconds() + "s or less");
+        }
+    }
+
+    /// A command about one member.
+    abstract static class OnMember extends FaultCommand {
+        @Parameters(index = "0", paramLabel = "ID", converter = MemberArgument.Converter.class, description = MemberArgument.DESCRIPTION)
+        private MemberArgument argument = MemberArgument.LEADER;
+
+        OnMember(Invocation invocation) {
+            super(invocation);
+        }
+
+        DevMember member(DevFaults faults) throws CommandException, RequestException {
+            return find(argument, faults);
+        }
+
+        DevMember runningMember(DevFaults faults) throws CommandException, RequestException {
+            DevMember member = member(faults);
+            if (!member.isAlive()) {
+                throw new CommandException(ExitCode.REFUSED, "not_running", MemberIds.member(member.id()) + " is not running",
+                        "run 'start " + member.id() + "' first");
+            }
+            return member;
+        }
+
+        static Effect effect(DevMember member, String predicate, Set<CauseCode> causes) {
+            return new Effect(MemberIds.member(member.id()) + " " + predicate, causes);
+        }
+    }
+
+    @Command(name = "kill", description = "Ends a member's process with SIGKILL.")
+    static final class Kill extends OnMember {
+        Kill(Invocation invocation) {
+            super(invocation);
+        }
+
+        @Override
+        Effect run(DevFaults faults) throws CommandException, RequestException, InterruptedException {
+            DevMember member = member(faults);
+            member.kill();
+            return effect(member, "is killed; 'start " + member.id() + "' starts it on the same data",
+                    Set.of(CauseCode.UNREACHABLE, CauseCode.EXITED));
+        }
+    }
+
+    @Command(name = "start", description = "Starts a killed member on the same data.")
+    static final class Start extends OnMember {
+        Start(Invocation invocation) {
+            super(invocation);
+        }
+
+        @Override
+        Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
+            DevMember member = member(faults);
+            String state = member.isPaused()
+                    ? "is paused; 'resume " + member.id() + "' continues it"
+                    : member.isAlive() ? "is running already" : "is starting";
+            member.start();
+            return effect(member, state, Set.of());
+        }
+    }
+
+    @Command(name = "pause", description = "Stops a member's process with SIGSTOP.")
+    static final class Pause extends OnMember {
+        Pause(Invocation invocation) {
+            super(invocation);
+        }
+
+        @Override
+        Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
+            DevMember member = runningMember(faults);
+            member.pause(true);
+            return effect(member, "is paused; 'resume " + member.id() + "' continues it", Set.of(CauseCode.PAUSED));
+        }
+    }
+
+    @Command(name = "resume", description = "Continues a paused member with SIGCONT.")
+    static final class Resume extends OnMember {
+        Resume(Invocation invocation) {
+            super(invocation);
+        }
+
+        @Override
+        Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
+            DevMember member = runningMember(faults);
+            String state = member.isPaused() ? "runs again" : "is not paused";
+            member.pause(false);
+            return effect(member, state, Set.of());
+        }
+    }
+
+    @Command(name = "delay", description = "Delays a member's links in each direction.")
+    static final class Delay extends OnMember {
+        private static final Duration MAX = Duration.ofSeconds(2);
+        /// A member judges a link by its last four round trips.
+        private static final int MEASURED_DELAYS = 8;
+
+        @Parameters(index = "1", paramLabel = "DURATION", converter = DurationConverter.OrZero.class, description = "For example 200ms, at most 2s; 0s ends the fault.")
+        private Duration delay = Duration.ZERO;
+
+        Delay(Invocation invocation) {
+            super(invocation);
+        }
+
+        @Override
+        Effect run(DevFaults faults) throws CommandException, RequestException {
+            DevMember member = member(faults);
+            requireAtMost(MAX, delay, "members give up such a link, as in a partition");
+            faults.links().delay(member.id(), delay);
+            return effect(member, "sends and receives with a delay of " + delay.toMillis() + " ms",
+                    ifNoticed(delay, CauseCode.SLOW_NETWORK))
+                    .measuredIn(delay.multipliedBy(MEASURED_DELAYS));
+        }
+    }
+
+    @Command(name = "slow-disk", description = "Delays each sync of a member's log.")
+    static final class SlowDisk extends OnMember {
+        private static final Duration MAX = Duration.ofSeconds(10);
+        /// A member judges its disk by its last five syncs, or by the longest ones in two periods of five seconds.
+        private static final int MEASURED_SYNCS = 6;
+        private static final int PERIOD_SECONDS = 5;
+
+        @Parameters(index = "1", paramLabel = "DURATION", converter = DurationConverter.OrZero.class, description = "For example 200ms, at most 10s; 0s ends the fault.")
+        private Duration delay = Duration.ZERO;
+
+        SlowDisk(Invocation invocation) {
+            super(invocation);
+        }
+
+        @Override
+        Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
+            DevMember member = runningMember(faults);
+            requireAtMost(MAX, delay, "a member exits if its disk stalls for much longer");
+            member.inject(DevProtocol.SLOW_DISK, delay.toMillis());
+            return effect(member, "syncs with a delay of " + delay.toMillis() + " ms",
+                    ifNoticed(delay, CauseCode.LOG_WRITER_QUEUE, CauseCode.DISK_STALLED))
+                    .measuredIn(Collections.min(List.of(delay.multipliedBy(MEASURED_SYNCS), delay.plusSeconds(PERIOD_SECONDS))));
+        }
+    }
+
+    @Command(name = "hold-apply", description = {"Stops a member from applying committed entries.",
+            "It still stores entries and votes, so its commit index runs ahead of its applied index until 'heal'."})
+    static final class HoldApply extends OnMember {
+        HoldApply(Invocation invocation) {
+            super(invocation);
+        }
+
+        @Override
+        Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
+            DevMember member = runningMember(faults);
+            member.inject(DevProtocol.HOLD_APPLY, 1);
+            return effect(member, "applies nothing until 'heal'; the next write shows it", Set.of());
+        }
+    }
+
+    @Command(name = "heal", description = "Ends all faults, and starts killed members.")
+    static final class Heal extends FaultCommand {
+        Heal(Invocation invocation) {
+            super(invocation);
+        }
+
+        @Override
+        Effect run(DevFaults faults) throws IOException, InterruptedException {
+            List<String> active = faults.active();
+            faults.links().heal();
+            for (DevMember member : faults.members()) {
+                member.heal();
+            }
+            return new Effect(active.isEmpty() ? "no fault is active" : "ended: " + String.join("; ", active), Set.of());
+        }
+    }
+}

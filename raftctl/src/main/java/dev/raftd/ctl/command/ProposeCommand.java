@@ -1,0 +1,33 @@
+package dev.raftd.ctl.command;
+
+import dev.raftd.api.Bytes;
+import dev.raftd.ctl.client.RequestException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "propose", description = {"Appends a write to the log, without waiting for its commit.",
+        "Prints the index and term of the entry. This is no acknowledgement: a later leader may overwrite the entry, and the store may "
+                + "refuse it. 'log', 'why INDEX' and 'journey INDEX' follow it. Programs should use 'put'."})
+final class ProposeCommand implements Callable<Integer> {
+    private final Invocation invocation;
+
+    @Parameters(index = "0", paramLabel = "KEY", converter = KeyConverter.class, description = "The key, as text.")
+    private Bytes key = Bytes.EMPTY;
+
+    @Parameters(index = "1", paramLabel = "VALUE", description = "Value as text. With '-', the bytes of standard input.")
+    private String value = "";
+
+    ProposeCommand(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    @Override
+    public Integer call() throws CommandException, RequestException {
+        Bytes bytes = new ValueSource(invocation.session().in()).of(value, null);
+        return invocation.show(invocation.member().propose(key, bytes), (entry, out) -> {
+            out.line("appended  index " + entry.index() + "  term " + entry.term());
+            out.line("this is no acknowledgement: the entry may still be lost; 'why " + entry.index() + "' follows it");
+        });
+    }
+}
