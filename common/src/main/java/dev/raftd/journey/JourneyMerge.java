@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 ///     F.write-begun, F.synced, F.ack-sent ──> L.ack-received(F), L.committed ──> F.committed, F.applied; P.applied, P.answered; F.reported
 public final class JourneyMerge {
     private static final long NO_MEMBER = 0;
+    private static final long CLOCK_ERROR_NANOS_MAX = 250_000_000;
 
     private final long leader;
     private final @Nullable JourneyPart leaderPart;
@@ -108,7 +109,7 @@ public final class JourneyMerge {
                             + ", which replicated it, is missing, so the times are from the members' own clocks");
         }
         for (JourneyPart p : parts) {
-            JourneyClock clock = p == leaderPart || leaderPart == null ? null : ClockOffsets.compare(leaderPart, p);
+            JourneyClock clock = p == leaderPart || leaderPart == null ? null : unlessVague(ClockOffsets.compare(leaderPart, p));
             if (clock != null) {
                 clocks.put(p.member(), clock);
             } else if (p != leaderPart && leaderPart != null) {
@@ -119,6 +120,11 @@ public final class JourneyMerge {
             long shift = ClockOffsets.epochNanos(p, 0) - (clock == null ? 0 : clock.offsetNanos());
             p.stages().forEach(stage -> timeline.add(p.member(), stage, shift));
         }
+    }
+
+    /// A message that waited for the end of a partition gives an estimate that is worse than trusting the member's clock.
+    private static @Nullable JourneyClock unlessVague(@Nullable JourneyClock clock) {
+        return clock != null && clock.errorNanos() > Math.max(CLOCK_ERROR_NANOS_MAX, Math.abs(clock.offsetNanos())) ? null : clock;
     }
 
     /// If a stage appears to precede its cause, moves it to the time of the cause. The class comment shows the causal order.

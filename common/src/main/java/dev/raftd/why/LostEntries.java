@@ -5,6 +5,7 @@ import dev.raftd.api.Evidence;
 import dev.raftd.api.OverwrittenResponse.OverwrittenRange;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Adds the entries of earlier terms to the diagnosis of an index. Without them, "entry 9 is committed" would mislead the client whose
 /// proposal got that index first.
@@ -27,12 +28,17 @@ public final class LostEntries {
     /// @param overwritten the members' reports about the diagnosis's index
     public static Diagnosis addTo(Diagnosis d, ClusterEvidence survey, List<OverwrittenRange> overwritten) {
         long current = currentTerm(survey);
-        List<Cause> lost = overwritten.stream().filter(range -> range.term() != current)
-                .map(range -> Cause.of(CauseCode.OVERWRITTEN, range.member(), range.sentence())).toList();
-        List<String> others = Stream.concat(
-                overwritten.stream().filter(range -> range.term() != current)
-                        .map(range -> "the one of term " + range.term() + " was overwritten").distinct(),
-                uncommitted(new ClusterState(survey), d.index(), current)).toList();
+        ClusterState state = new ClusterState(survey);
+        List<OverwrittenRange> ranges = overwritten.stream().filter(range -> range.term() != current).toList();
+        boolean isFinal = hasCommittedInOwnTerm(state.leader());
+        String next = isFinal
+                ? CauseCode.OVERWRITTEN.next()
+                : "check again when a leader has committed an entry; until then, another member may bring it back";
+        List<Cause> lost = ranges.stream()
+                .map(range -> new Cause(CauseCode.OVERWRITTEN, range.member(), range.sentence(), next, List.of(), 0)).toList();
+        Stream<String> gone = ranges.stream().map(range -> "the one of term " + range.term() + " was overwritten"
+                + (isFinal ? "" : " on " + MemberIds.member(range.member())));
+        List<String> others = Stream.concat(gone.distinct(), uncommitted(state, d.index(), current)).toList();
         if (others.isEmpty()) {
             return d;
         }
@@ -40,6 +46,12 @@ public final class LostEntries {
                 + String.join(", and ", others);
         List<Cause> causes = d.withProblems(lost, code -> !code.isHealthy()).causes();
         return new Diagnosis(d.index(), answer, d.healthy(), d.quorum(), d.voters(), causes, d.silent(), d.headline());
+    }
+
+    /// From then on, no entry of an earlier term that the leader lacks can be committed (section 5.4.2 of the Raft paper).
+    private static boolean hasCommittedInOwnTerm(@Nullable Evidence leader) {
+        return leader != null && leader.status() != null && leader.leading() != null
+                && leader.status().log().committed() >= leader.leading().firstIndexOfTerm();
     }
 
     /// A member can answer a moment after the leader, and then have a newer entry of the leader's own term.

@@ -322,4 +322,12 @@ class JourneyMergeTest {
         later.at(2_000, Stage.COMMITTED, 3);
         assertThat(JourneyMerge.of(List.of(later.part(), leader().part()), List.of()).leader()).isEqualTo(1);
     }
+
+    @Test
+    void anEntryThatWaitedForAPartitionGivesNoClockOffset() {
+        Member leader = new Member(1, 0).at(0, Stage.SENT, 2).exchanged(9, 2, 0, 20_000_200);
+        Member cutOff = new Member(2, 0).at(20_000_000, Stage.APPEND_RECEIVED, 1).exchanged(9, 1, 20_000_100, 20_000_000);
+        Journey journey = JourneyMerge.of(List.of(leader.part(), cutOff.part()), List.of());
+        assertThat(nanos(journey, 2, Stage.APPEND_RECEIVED)).isEqualTo(20_000_000 * MICRO);
+    }
 }

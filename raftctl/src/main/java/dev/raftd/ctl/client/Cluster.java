@@ -449,17 +449,24 @@ public final class Cluster {
 
     /// Calls a method of etcd's JSON gateway; see [EtcdGateway].
     ObjectNode gateway(String method, ObjectNode request, boolean write) throws RequestException {
-        if (security().hasIdentity()) {
-            try {
-                return post(Paths.ETCD + method, request, write);
-            } catch (RequestException e) {
-                // a member of an earlier release has neither this path nor users
-                if (!e.is(ErrorCode.NOT_FOUND)) {
-                    throw e;
-                }
+        if (!security().hasIdentity()) {
+            return post(EtcdGateway.PATH + method, request, write);
+        }
+        try {
+            return post(Paths.ETCD + method, request, write);
+        } catch (RequestException e) {
+            if (!e.is(ErrorCode.NOT_FOUND)) {
+                throw e;
             }
         }
-        return post(EtcdGateway.PATH + method, request, write);
+        // a member of an earlier release lacks that path, and may not need the identity
+        try {
+            return post(EtcdGateway.PATH + method, request, write);
+        } catch (RequestException e) {
+            throw e.is(ErrorCode.UNAUTHENTICATED) || e.problem().status() == ErrorCode.UNAUTHENTICATED.httpStatus()
+                    ? e.reworded("the member's release accepts only a token for " + method, "upgrade it, or use etcdctl")
+                    : e;
+        }
     }
 
     /// Calls a method of the Auth service; see [AuthClient].

@@ -18,7 +18,7 @@ public final class MemberNames implements UnaryOperator<String> {
     private static final Pattern LONG_NUMBER = Pattern.compile("\\d{10,19}");
     /// The first two alternatives skip users' text and the values of options, because raftd's options accept no names.
     private static final Pattern ID_IN_TEXT = Pattern
-            .compile("\"(?:[^\"\\\\]|\\\\.)*+\"|--[a-z-]+ [\\d,]+|(?<![\\w=/.-])\\d{10,19}(?![\\w=/-])");
+            .compile("\"(?:[^\"\\\\]|\\\\.)*+\"?|--[a-z-]+ [\\d,]+|(?<![\\w=/.-])\\d{10,19}(?![\\w=/-])");
     /// A name must be one word in a shell, and must not look like an id. `member-ID` is the default, and no shorter than the id.
     private static final Pattern USABLE_NAME = Pattern.compile("(?!(member-)?\\d+$|0x|[0-9a-f]{10,}$|leader$)\\w[\\w.-]*");
 

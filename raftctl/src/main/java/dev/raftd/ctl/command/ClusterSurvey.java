@@ -107,15 +107,6 @@ final class ClusterSurvey {
         return Stream.concat(running, asked.stream().filter(endpoint -> waitingProblem(endpoint) != null)).toList();
     }
 
-    /// The given endpoints that did not answer.
-    List<Endpoint> silentEndpoints() {
-        return cluster.endpoints().stream().filter(endpoint -> !(attempts.get(endpoint) instanceof Attempt.Answered)).toList();
-    }
-
-    List<Long> silentIds() {
-        return members().keySet().stream().filter(id -> !evidenceById().containsKey(id)).toList();
-    }
-
     private @Nullable Problem waitingProblem(Endpoint endpoint) {
         return attempts.get(endpoint) instanceof Attempt.RefusedRequest<Evidence>(Problem problem)
                 && WaitingMembers.isWaiting(problem.code())

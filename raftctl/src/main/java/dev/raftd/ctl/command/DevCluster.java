@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster of raftd processes on this machine. They stop when this process ends; after SIGKILL, only those of a shell do.
+/// A cluster of raftd processes on this machine. They stop when this process ends; after SIGKILL, only those of a shell do, unless they are paused.
 final class DevCluster implements AutoCloseable {
     private static final int ATTEMPTS_MAX = 3;
     private static final int DEFAULT_MEMBERS = 3;

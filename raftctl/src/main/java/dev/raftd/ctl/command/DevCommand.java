@@ -69,7 +69,7 @@ final class DevCommand implements Callable<Integer>, Configured {
         if (session.isShell()) {
             throw CommandException.usage("usage", "'dev' cannot run inside a shell", "leave the shell and run 'raftctl dev'");
         }
-        boolean opensShell = command.isEmpty() || command.getFirst().equals("shell");
+        boolean opensShell = command.isEmpty() || command.contains("shell");
         DevClusterPlan plan = new DevClusterPlan(raftd(session.environment(), System.getProperty("raftd.home")), members, dataDir, tls,
                 opensShell, startTimeout,
                 message -> showProgress(session, message));

@@ -1,6 +1,7 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.MemberIds;
+import dev.raftd.api.StatusResponse;
+import dev.raftd.api.Problem;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -105,26 +106,31 @@ final class EndpointCommand implements Configured {
     }
 
     @Command(name = "status", description = {"Shows the same as 'raftctl status', but exits with status 1 if an endpoint does not answer.",
-            "With -w json, prints etcdctl's status of each endpoint."})
+            "With -w json, prints etcdctl's status of each endpoint. With that option, or if no endpoint answers, the status is 3."})
     private final class EndpointStatusCommand implements Callable<Integer> {
         @Override
         public Integer call() throws CommandException, RequestException {
             if (!invocation.isEtcdctlJson()) {
-                ClusterSurvey survey = new StatusCommand(invocation).show();
-                List<String> silent = allMembers
-                        ? survey.silentIds().stream().map(MemberIds::member).toList()
-                        : survey.silentEndpoints().stream().map(Endpoint::url).toList();
-                if (!silent.isEmpty()) {
-                    throw new CommandException(ExitCode.REFUSED, "unreachable", "no status from " + String.join(", ", silent),
-                            "run 'raftctl why'");
-                }
-                return ExitCode.OK;
+                return showStatus();
             }
             List<MemberAnswer<EndpointStatus>> answers = askAll(
                     client -> new EndpointStatus(client.connected().url(), EtcdctlJson.of(new EtcdGateway(client).status())));
             invocation.showJson(ParallelRequests.values(answers));
             throwLastFailure(answers);
             return ExitCode.OK;
+        }
+
+        /// The table waits only briefly, but a slow endpoint has until `--timeout`.
+        private int showStatus() throws CommandException, RequestException {
+            int shown = new StatusCommand(invocation).call();
+            for (MemberAnswer<StatusResponse> answer : askAll(Cluster::status)) {
+                if (answer.failure() != null) {
+                    Problem problem = answer.failure().problem();
+                    throw new CommandException(ExitCode.REFUSED, problem.code(),
+                            problem.detail().replace("no endpoint answered: ", "no status from "), "run 'raftctl why'");
+                }
+            }
+            return shown;
         }
     }
 }

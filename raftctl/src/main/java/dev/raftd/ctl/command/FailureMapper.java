@@ -1,5 +1,7 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.ctl.shell.ShellState;
+import dev.raftd.ctl.dev.DevFaults;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Problem;
 import dev.raftd.ctl.client.RequestException;
@@ -126,9 +128,25 @@ final class FailureMapper {
 
     private int report(int exitCode, Problem original) {
         Problem problem = new Problem(original.kind(), original.status(), original.code(), SecretWords.hide(words, original.detail()),
-                original.outcome(), GrantAdvice.next(original) + suffix, original.requestId());
+                original.outcome(), (exitCode == ExitCode.UNREACHABLE ? shellAdvice(original) : GrantAdvice.next(original)) + suffix,
+                original.requestId());
         print(problem, invocation.isJson(), session.err());
         return exitCode;
+    }
+
+    /// An earlier command of the shell may be the reason why no member answers.
+    private String shellAdvice(Problem problem) {
+        if (!problem.code().equals("unreachable")) {
+            return problem.next();
+        }
+        DevFaults faults = invocation.faults();
+        String next = faults == null || faults.active().isEmpty()
+                ? problem.next()
+                : "run 'heal' to end the faults: " + String.join(", ", faults.active());
+        ShellState.Connection chosen = session.connection();
+        return chosen == null
+                ? next
+                : next + "; the shell is connected to member " + chosen.label() + ", and 'connect' without an id undoes that";
     }
 
     static void print(Problem problem, boolean isJson, LineOutput err) {

@@ -47,8 +47,8 @@ abstract class FaultCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        DevFaults faults = invocation.session().faults();
-        if (faults == null || !invocation.settings().endpoints().equals(invocation.session().settings().endpoints())) {
+        DevFaults faults = invocation.faults();
+        if (faults == null) {
             throw CommandException.usage("usage",
                     "'" + getClass().getAnnotation(Command.class).name()
                             + "' needs the processes that the shell of 'raftctl dev' has started",
@@ -73,6 +73,12 @@ abstract class FaultCommand implements Callable<Integer> {
         return faults.members().stream().filter(member -> member.id() == id).findFirst()
                 .orElseThrow(() -> new CommandException(ExitCode.NOT_FOUND, ErrorCode.MEMBER_NOT_FOUND.toString(),
                         "'raftctl dev' runs no " + MemberIds.member(id), "use one of " + MemberIds.list(faults.ids())));
+    }
+
+    static void requireLinks(DevFaults faults) throws CommandException {
+        if (faults.members().size() < 2) {
+            throw CommandException.usage("usage", "a single member has no links", "start 'raftctl dev' with more members");
+        }
     }
 
     private static Set<CauseCode> ifNoticed(Duration delay, CauseCode... causes) {
@@ -138,7 +144,7 @@ abstract class FaultCommand implements Callable<Integer> {
         Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
             DevMember member = member(faults);
             String state = member.isPaused()
-                    ? "is paused; 'resume " + member.id() + "' continues it"
+                    ? "is not killed, only paused; 'resume " + member.id() + "' continues it"
                     : member.isAlive() ? "is running already" : "is starting";
             member.start();
             return effect(member, state, Set.of());
@@ -155,7 +161,8 @@ abstract class FaultCommand implements Callable<Integer> {
         Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
             DevMember member = runningMember(faults);
             member.pause(true);
-            return effect(member, "is paused; 'resume " + member.id() + "' continues it", Set.of(CauseCode.PAUSED));
+            return effect(member, "is paused (process " + member.process().pid() + "); 'resume " + member.id() + "' continues it",
+                    Set.of(CauseCode.PAUSED));
         }
     }
 
@@ -191,6 +198,7 @@ abstract class FaultCommand implements Callable<Integer> {
         Effect run(DevFaults faults) throws CommandException, RequestException {
             DevMember member = member(faults);
             requireAtMost(MAX, delay, "members give up such a link, as in a partition");
+            requireLinks(faults);
             faults.links().delay(member.id(), delay);
             return effect(member, "sends and receives with a delay of " + delay.toMillis() + " ms",
                     ifNoticed(delay, CauseCode.SLOW_NETWORK))
@@ -224,7 +232,7 @@ abstract class FaultCommand implements Callable<Integer> {
     }
 
     @Command(name = "hold-apply", description = {"Stops a member from applying committed entries.",
-            "It still stores entries and votes, so its commit index runs ahead of its applied index until 'heal'."})
+            "It still stores entries and votes, so its commit index runs ahead of its applied index until 'heal'. It also installs a snapshot."})
     static final class HoldApply extends OnMember {
         HoldApply(Invocation invocation) {
             super(invocation);

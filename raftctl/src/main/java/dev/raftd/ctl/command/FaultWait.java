@@ -107,7 +107,7 @@ final class FaultWait {
         Map<Long, Evidence> side = all.stream().filter(other -> !faults.links().isCut(member.id(), other.id()))
                 .collect(Collectors.toMap(Evidence::id, other -> other));
         if (!isMajority(side.keySet(), member)) {
-            return member.lead() == 0 || has(member, DevProtocol.HOLD_CLOCK);
+            return member.lead() == 0 || (side.containsKey(member.lead()) && has(member.lead(), DevProtocol.HOLD_CLOCK));
         }
         Evidence leader = side.get(member.lead());
         if (leader == null || leader.leading() == null || leader.status() == null || member.status() == null
@@ -115,13 +115,13 @@ final class FaultWait {
             return false;
         }
         long lastIndex = leader.status().log().lastIndex();
-        long reached = has(member, DevProtocol.HOLD_APPLY) ? member.status().log().committed() : member.status().log().applied();
+        long reached = has(member.id(), DevProtocol.HOLD_APPLY) ? member.status().log().committed() : member.status().log().applied();
         return reached >= targets.computeIfAbsent(leader.term(), _ -> lastIndex)
                 && member.links().stream().allMatch(link -> link.connected() || !side.containsKey(link.peer()));
     }
 
-    private boolean has(Evidence member, String fault) {
-        return running.stream().anyMatch(process -> process.id() == member.id() && process.has(fault));
+    private boolean has(long member, String fault) {
+        return running.stream().anyMatch(process -> process.id() == member && process.has(fault));
     }
 
     /// Whether the group has a majority of the voters that the member knows.

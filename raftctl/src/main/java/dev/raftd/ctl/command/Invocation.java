@@ -1,5 +1,6 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.api.Member;
 import dev.raftd.ctl.client.ClientSecurity;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
@@ -9,6 +10,7 @@ import dev.raftd.ctl.client.MemberNames;
 import dev.raftd.ctl.client.TlsException;
 import dev.raftd.ctl.client.TlsFiles;
 import dev.raftd.ctl.command.Session.SessionDefaults;
+import dev.raftd.ctl.dev.DevFaults;
 import dev.raftd.ctl.output.Format;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.shell.ShellState;
@@ -110,6 +112,12 @@ final class Invocation {
         return chosenEndpoint().map(endpoint -> all.with(List.of(endpoint), all.timeout())).orElse(all);
     }
 
+    /// Null unless this line is for the cluster of `raftctl dev`.
+    @Nullable
+    DevFaults faults() {
+        return root.endpoints == null ? session.faults() : null;
+    }
+
     private Optional<Endpoint> chosenEndpoint() {
         return Optional.ofNullable(root.endpoints == null ? session.connection() : null).map(ShellState.Connection::endpoint);
     }
@@ -130,7 +138,11 @@ final class Invocation {
 
     /// Needs no further request, which could wait for a silent member.
     <T> int showNamed(T record, ClusterEvidence survey, BiConsumer<T, LineOutput> table) {
-        return show(record, table, named(out(), new MemberNames(survey.evidence().stream().flatMap(e -> e.members().stream()).toList())));
+        return showNamed(record, survey.evidence().stream().flatMap(e -> e.members().stream()).toList(), table);
+    }
+
+    <T> int showNamed(T record, List<Member> members, BiConsumer<T, LineOutput> table) {
+        return show(record, table, named(out(), new MemberNames(members)));
     }
 
     EtcdGateway gateway() throws CommandException {

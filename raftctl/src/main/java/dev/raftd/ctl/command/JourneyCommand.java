@@ -9,7 +9,6 @@ import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.Glyphs;
 import dev.raftd.ctl.view.JourneyDiagram;
 import dev.raftd.ctl.view.JourneyView;
-import dev.raftd.why.CauseCode;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -70,9 +69,12 @@ final class JourneyCommand implements Callable<Integer> {
             journey = cluster.journey(index, null);
         } catch (RequestException e) {
             List<OverwrittenRange> lost = e.is(ErrorCode.JOURNEY_NOT_RECORDED) ? OverwrittenSurvey.collect(cluster, index) : List.of();
-            throw lost.isEmpty() ? e : e.reworded(lost.getLast().sentence(), CauseCode.OVERWRITTEN.next());
+            throw lost.isEmpty()
+                    ? e
+                    : e.reworded(lost.getLast().sentence(), "'raftctl why " + index + "' shows whether another member still has it");
         }
-        return journey.withNotes(OverwrittenSurvey.collect(cluster, index).stream().map(OverwrittenRange::sentence).toList());
+        return journey.withNotes(OverwrittenSurvey.collect(cluster, index).stream().filter(range -> range.term() != journey.term())
+                .map(OverwrittenRange::sentence).toList());
     }
 
     static void show(Invocation invocation, Journey journey) throws CommandException {

@@ -54,8 +54,9 @@ record LogSurvey(@Nullable Long from, @Nullable Long to, @Nullable Integer limit
         }
         LogComparison comparison = new LogComparison(List.copyOf(logs.values()));
         long first = windows.stream().mapToLong(Window::first).min().orElse(Objects.requireNonNullElse(from, 0L));
-        List<OverwrittenRange> overwritten = OverwrittenSurvey.collect(cluster, answered, first,
-                Objects.requireNonNullElse(to, Long.MAX_VALUE));
+        long last = Math.min(Objects.requireNonNullElse(to, Long.MAX_VALUE),
+                from == null || limit == null ? Long.MAX_VALUE : first + limit - 1);
+        List<OverwrittenRange> overwritten = OverwrittenSurvey.collect(cluster, answered, first, last);
         return invocation.showNamed(new OverwrittenSurvey.WithOverwritten<>(comparison, overwritten), all, (_, out) -> {
             comparison.print(out);
             OverwrittenSurvey.print(overwritten, out);

@@ -52,7 +52,8 @@ record MemberArgument(String text, long id) {
 
     CommandException notFound(List<Member> members) {
         MemberNames names = new MemberNames(members);
-        return new CommandException(ExitCode.NOT_FOUND, ErrorCode.MEMBER_NOT_FOUND.toString(),
+        // an unknown name may as well be a mistyped id
+        return new CommandException(id == 0 ? ExitCode.USAGE : ExitCode.NOT_FOUND, ErrorCode.MEMBER_NOT_FOUND.toString(),
                 "no member has the id or name '" + text + "'",
                 "use one of " + members.stream().map(member -> names.label(member.id())).collect(Collectors.joining(", ")));
     }

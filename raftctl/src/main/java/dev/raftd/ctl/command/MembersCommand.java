@@ -1,5 +1,6 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.api.MembersResponse;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.command.CommandTree.Configured;
 import dev.raftd.ctl.view.EtcdctlJson;
@@ -32,7 +33,8 @@ final class MembersCommand implements Callable<Integer>, Configured {
         if (invocation.isEtcdctlJson()) {
             return invocation.showJson(EtcdctlJson.of(invocation.gateway().members()));
         }
-        return invocation.showNamed(MembersSurvey.collect(invocation.cluster()), MembersView::print);
+        MembersResponse answer = MembersSurvey.collect(invocation.cluster());
+        return invocation.showNamed(answer, answer.members(), MembersView::print);
     }
 
     @Command(name = "list", description = "Lists the members.")

@@ -36,6 +36,7 @@ final class PartitionCommand extends FaultCommand {
 
     @Override
     Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
+        requireLinks(faults);
         List<SortedSet<Long>> groups = groups(faults);
         long cutOff = leaderInMinority(groups);
         for (DevMember member : faults.members()) {

@@ -31,8 +31,12 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException {
-        var _ = show();
-        return ExitCode.OK;
+        Cluster cluster = invocation.cluster();
+        Duration timeout = cluster.security().usesTls() || cluster.security().login() != null ? SECURE_SURVEY_TIMEOUT : SURVEY_TIMEOUT;
+        ClusterEvidence evidence = ClusterSurvey.within(timeout, cluster).collect();
+        DevFaults faults = invocation.faults();
+        return invocation.showNamed(new StatusReport(ClusterStatus.of(evidence), faults == null ? List.of() : faults.active()), evidence,
+                StatusReport::print);
     }
 
     /// @param faults those of `raftctl dev`
@@ -43,17 +47,5 @@ final class StatusCommand implements Callable<Integer> {
             }
             StatusView.print(status, out);
         }
-    }
-
-    /// Returns the finished survey.
-    ClusterSurvey show() throws CommandException {
-        Cluster cluster = invocation.cluster();
-        Duration timeout = cluster.security().usesTls() || cluster.security().login() != null ? SECURE_SURVEY_TIMEOUT : SURVEY_TIMEOUT;
-        ClusterSurvey survey = ClusterSurvey.within(timeout, cluster);
-        ClusterEvidence evidence = survey.collect();
-        DevFaults faults = invocation.session().faults();
-        invocation.showNamed(new StatusReport(ClusterStatus.of(evidence), faults == null ? List.of() : faults.active()), evidence,
-                StatusReport::print);
-        return survey;
     }
 }

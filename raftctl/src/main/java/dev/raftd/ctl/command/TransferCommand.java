@@ -32,7 +32,8 @@ final class TransferCommand implements Callable<Integer> {
         long id = member.resolve(invocation);
         if (isDown(cluster, id)) {
             throw new CommandException(ExitCode.REFUSED, ErrorCode.TRANSFER_FAILED.toString(),
-                    MemberIds.member(id) + " is down: it does not respond, and the leader has no connection to it",
+                    invocation.named(invocation.out()).named(MemberIds.member(id))
+                            + " is down: it does not respond, and the leader has no connection to it",
                     "start it, or choose a member that responds in 'raftctl status'");
         }
         return invocation.showNamed(cluster.transfer(id), MembersView::transferred);

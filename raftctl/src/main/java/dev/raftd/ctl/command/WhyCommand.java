@@ -1,5 +1,7 @@
 package dev.raftd.ctl.command;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.raftd.why.Diagnosis;
 import dev.raftd.ctl.output.Style;
 import dev.raftd.why.LostEntries;
@@ -79,6 +81,9 @@ final class WhyCommand implements Callable<Integer> {
         this.invocation = invocation;
     }
 
+    /// @param term of the entry at INDEX
+    private record ReportWithTerm(@JsonUnwrapped WhyReport report, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long term) {}
+
     /// Cause codes for completion.
     static final class Codes implements Iterable<String> {
         @Override
@@ -120,15 +125,17 @@ final class WhyCommand implements Callable<Integer> {
         if (index != null) {
             diagnosis = LostEntries.addTo(diagnosis, evidence, OverwrittenSurvey.collect(cluster, survey.liveEndpoints(), index, index));
         }
-        long term = invocation.session().isTerminal() ? LostEntries.currentTerm(evidence) : 0;
-        return invocation.showNamed(WhyReport.of(diagnosis, evidence, cluster, survey.liveEndpoints()), evidence, (report, out) -> {
+        WhyReport report = WhyReport.of(diagnosis, evidence, cluster, survey.liveEndpoints());
+        long term = LostEntries.currentTerm(evidence);
+        return invocation.showNamed(new ReportWithTerm(report, term == 0 ? null : term), evidence, (_, out) -> {
             report.print(out);
-            if (term != 0) {
-                // the only member that had a lost proposal may be down, or may have restarted
-                out.line(Style.FAINT, "entry " + index + " has term " + term + "; a proposal with another term is not this entry");
-            }
             if (!evidence.evidence().isEmpty()) {
                 StatusView.slowWatches(ClusterStatus.of(evidence), out);
+            }
+            if (term != 0) {
+                // the only member that had a lost proposal may be down, or may have restarted
+                invocation.session().err().line(Style.FAINT,
+                        "entry " + index + " has term " + term + "; a proposal with another term is not this entry");
             }
         });
     }

@@ -4,6 +4,7 @@ import dev.raftd.DevProtocol;
 import dev.raftd.MemberIds;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -42,7 +43,7 @@ public final class DevLinks {
     }
 
     private InetSocketAddress address(long id) {
-        return new InetSocketAddress("127.0.0.1", peerPorts.get((int) id - 1));
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), peerPorts.get((int) id - 1));
     }
 
     /// The option of the JVM that makes a member use the relays and obey raftctl.

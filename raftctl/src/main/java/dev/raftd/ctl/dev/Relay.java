@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Carries the connections that one member opens to another, and can cut or delay them.
@@ -24,7 +25,7 @@ final class Relay {
     private static final int CHUNK_BYTES = 16 << 10;
     /// Limits the delayed data of one direction.
     private static final int CHUNKS_MAX = 1_024;
-    private static final int CUT_POLL_MILLIS = 20;
+    private static final int POLL_MILLIS = 20;
 
     private final InetSocketAddress address;
     private final InetSocketAddress target;
@@ -66,13 +67,14 @@ final class Relay {
     }
 
     private void accept(ServerSocket opened) {
-        try {
-            while (true) {
+        while (!opened.isClosed()) {
+            try {
                 Socket caller = opened.accept();
                 Thread.startVirtualThread(() -> serve(caller));
+            } catch (IOException e) {
+                // unless the listener was closed, this process lacks a file descriptor for now
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
             }
-        } catch (IOException e) {
-            // the listener was closed
         }
     }
 
@@ -100,7 +102,7 @@ final class Relay {
     private byte[] awaitLink(Socket caller, Socket callee) throws IOException {
         ByteArrayOutputStream early = new ByteArrayOutputStream();
         byte[] chunk = new byte[CHUNK_BYTES];
-        caller.setSoTimeout(CUT_POLL_MILLIS);
+        caller.setSoTimeout(POLL_MILLIS);
         while (!admit(caller, callee)) {
             try {
                 int count = caller.getInputStream().read(chunk);

@@ -112,7 +112,7 @@ final class ClusterLookup implements AutoCloseable {
             return members.stream().map(member -> names.label(member.id())).toList();
         });
         List<String> started = state.get().devIds().stream().map(MemberIds::text).toList();
-        return Stream.of(known, started, List.of(MemberNames.LEADER)).flatMap(List::stream).distinct().toList();
+        return Stream.of(known, started, known.isEmpty() ? known : List.of(MemberNames.LEADER)).flatMap(List::stream).distinct().toList();
     }
 
     /// Empty unless the user has the role root.

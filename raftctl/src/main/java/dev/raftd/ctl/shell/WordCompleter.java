@@ -86,8 +86,14 @@ final class WordCompleter {
             case "ROLE" -> lookup.roles().stream();
             // lease ids have the same label, but are strings
             case "ID", "OLD" -> argument.type() == String.class ? Stream.of() : lookup.memberIds().stream();
-            case "GROUPS" -> lookup.memberIds().stream().map(id -> word.replaceFirst("[^,|]*$", "") + id);
+            case "GROUPS" -> groups(word.replaceFirst("[^,|]*$", ""));
             default -> Stream.of();
         };
+    }
+
+    /// Continues the groups of a partition with each member that they do not name yet.
+    private Stream<String> groups(String typed) {
+        List<String> named = List.of(typed.split("[,|]"));
+        return lookup.memberIds().stream().filter(id -> !named.contains(id)).map(id -> typed + id);
     }
 }

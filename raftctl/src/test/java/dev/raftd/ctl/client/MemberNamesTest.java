@@ -23,7 +23,8 @@ class MemberNamesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"raftd start --id @", "--ids @,@", "--peers @=http://m", "/data/raftd-@", "put \"k\" \"a \\\" @\"", "@0"})
+    @ValueSource(strings = {"raftd start --id @", "--ids @,@", "--peers @=http://m", "/data/raftd-@", "put \"k\" \"a \\\" @\"",
+            "put \"k\" \"cut @ ...", "@0"})
     void keepsIdsInOptionsPathsAndValues(String template) {
         String text = template.replace("@", "" + ID);
         assertThat(new MemberNames(List.of(member(ID, "db-1"))).apply(text)).isEqualTo(text);

@@ -159,6 +159,7 @@ class CommandsTest {
         run("member", "promote", "43fa4849089a059d");
         assertThat(member.requests()).extracting(request -> String.valueOf(request.getTarget()))
                 .contains("/v1/members/4898307023232959901/promote");
+        member.on("GET /v1/members", Samples.members(Samples.member(1, null, true)));
         assertThat(run("member", "promote", "1a").status()).isEqualTo(ExitCode.USAGE);
     }
 
@@ -681,5 +682,13 @@ class CommandsTest {
     void clearWritesOnlyToATerminal() {
         assertThat(Ctl.alone().onTerminal().run("clear").out()).isEqualTo("\u001b[H\u001b[2J");
         assertThat(Ctl.alone().run("clear")).isEqualTo(new Run(0, "", ""));
+    }
+
+    @Test
+    void aNameOfTwoMembersChangesNothing() {
+        member.on("GET /v1/members", Samples.members(new Member(1, "http://a:1", null, false, true, null, "db", null),
+                new Member(2, "http://b:1", null, true, false, null, "db", null)));
+        assertThat(run("members", "remove", "db", "--yes").err()).contains("members 1 and 2 have the name 'db'; use an id");
+        assertThat(member.requests()).hasSize(1);
     }
 }

@@ -142,7 +142,7 @@ public final class CopyForwarder {
             case SourceEffect effect -> new ForwardedEffect(context, command, effect).await(copied, WAIT_MILLIS);
             case SourceFailure(Failure failure) -> new Result.Failed<>(failure);
             case SourceRefusal(StoreRefusal refusal) when refusal == StoreRefusal.CORRUPT ->
-                throw SwitchChecks.obstacle("the source has a CORRUPT alarm; see 'raftctl alarm list' there");
+                throw SwitchChecks.obstacle("the source has a CORRUPT alarm; see 'alarm list' of raftctl or etcdctl there");
             case SourceRefusal(StoreRefusal refusal) -> new Result.Ok<>(new WriteResult.WriteRefused(copied, refusal));
         };
     }

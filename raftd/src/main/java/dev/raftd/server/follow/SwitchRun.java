@@ -80,7 +80,8 @@ record SwitchRun(CopyContext context, SwitchAttempt attempt) {
         }
         SourceMember.Facts facts = member.refresh();
         if (!facts.corruptIds().contains(attempt.fence()) || !SwitchWarnings.alarms(facts, attempt).isEmpty()) {
-            throw obstacle("the source's alarms have changed; see 'raftctl alarm list', and make sure that no other copy switches");
+            throw obstacle(
+                    "the source's alarms have changed; see 'alarm list' of raftctl or etcdctl there, and make sure that no other copy switches");
         }
     }
 

@@ -54,8 +54,8 @@ public final class OverwrittenEntries {
         for (Entry entry : entries) {
             extend(entry.index(), entry.term());
         }
-        if (terms.size() > 1 && terms.floorKey(applied) instanceof Long oldestNeeded) {
-            terms.headMap(oldestNeeded).clear();
+        while (terms.size() > 1 && terms.higherKey(terms.firstKey()) <= applied) {
+            terms.pollFirstEntry();
         }
     }
 

@@ -3,7 +3,9 @@ package dev.raftd.server.replica;
 import dev.raftd.raft.RawNode;
 import dev.raftd.raft.StateType;
 import dev.raftd.raftpb.Entry;
+import dev.raftd.raftpb.LocalNodes;
 import dev.raftd.raftpb.Message;
+import dev.raftd.raftpb.MessageType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -54,6 +56,10 @@ public final class InjectedFaults {
 
     void ticked() {
         clockMillisLeft = holdsClock() ? clockMillisLeft - tickMillis : 0;
+        if (holdsClock()) {
+            // its followers on the same side would otherwise take their links for broken; the core accepts MsgBeat only from a local thread
+            raft.step(Message.builder(MessageType.MSG_BEAT).from(LocalNodes.APPLY_THREAD).to(raft.basicStatus().id()).build());
+        }
         idleMillis += tickMillis;
         boolean isDue = syncsDue > 0 || (isDiskSlow && idleMillis >= IDLE_SYNC_MILLIS);
         if (isDue && !writer.busy() && writer.queued() == 0) {

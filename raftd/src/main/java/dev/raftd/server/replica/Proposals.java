@@ -46,7 +46,7 @@ final class Proposals {
     /// Maximum size of a batch; a larger write is proposed alone.
     private static final long BATCH_BYTES_MAX = 1 << 20;
 
-    /// The reply of a write whose client also learns where it was appended.
+    /// The reply of a write whose client also learns where it was appended. It is proposed only once, because the client follows that entry.
     record ReportingAppend(Consumer<EntryId> appended, Reply<CommandResult> reply) implements Reply<CommandResult> {
         @Override
         public void answer(Result<CommandResult> answer) {
@@ -163,7 +163,8 @@ final class Proposals {
     /// Proposes forwarded writes again to the new leader, in sequence number order and ahead of new writes.
     void leaderChanged() {
         TreeMap<Long, PendingWrite> toRetry = new TreeMap<>();
-        bySequence.values().stream().filter(w -> w.index == 0).forEach(w -> toRetry.put(w.sequence, w));
+        bySequence.values().stream().filter(w -> w.index == 0 && !(w.reply instanceof ReportingAppend))
+                .forEach(w -> toRetry.put(w.sequence, w));
         List<PendingWrite> all = new ArrayList<>(toRetry.values());
         held.stream().filter(w -> !w.proposed).forEach(all::add);
         held = all;
@@ -251,7 +252,9 @@ final class Proposals {
             if (w.index == 0) {
                 journeys.forwarded(e.index(), e.term(), w.receivedNanos, w.proposedNanos, w.forwardedNanos);
             }
-            journeys.answered(e.index());
+            if (!(w.reply instanceof ReportingAppend)) {
+                journeys.answered(e.index());
+            }
         }
     }
 

@@ -14,7 +14,8 @@ public final class ImportRules {
         if (isFenced(corruptIds, voters)) {
             throw new UnavailableException("source_fenced", "--follow: the source is fenced, so a copy has replaced it, or is doing so; "
                     + "if this member has lost its data, run 'raftctl members replace' against that copy, and start it with --join; if all "
-                    + "have, restore the copy's backup; only to give up that copy and its writes, run 'raftctl alarm disarm --force' on the source");
+                    + "have, restore the copy's backup; only to give up that copy and its writes, run "
+                    + "'raftctl -e SOURCE alarm disarm --force' ('etcdctl alarm disarm' on a secured etcd)");
         }
     }
 

@@ -47,7 +47,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 final class AccessTest extends UsersServerTest {
     /// Valid bodies, by the name of the route.
-    private static final Map<String, String> BODIES = Map.of("kv_put", "{\"value\":\"v\"}", "txn", "{\"then\":[{\"get\":\"a\"}]}",
+    private static final Map<String, String> BODIES = Map.of("kv_put", "{\"value\":\"v\"}", "propose", "{\"value\":\"v\"}", "txn",
+            "{\"then\":[{\"get\":\"a\"}]}",
             "compact", "{\"revision\":1}", "lease_grant", "{\"ttlSeconds\":5}", "member_add",
             "{\"id\":2,\"learner\":true,\"peerUrl\":\"http://127.0.0.1:1\"}",
             "member_replace", "{\"id\":2,\"peerUrl\":\"http://127.0.0.1:1\"}", "transfer", "{\"to\":2}");
@@ -61,7 +62,8 @@ final class AccessTest extends UsersServerTest {
             "{'leader':{'key':'YQ=='}}", "UserGet", "{'name':'root'}", "RoleGet", "{'role':'app'}");
     /// Lease 1 has the key `a`.
     private static final String GATEWAY_BODY = "{'key':'YQ==','name':'YQ==','ID':1}";
-    private static final Set<String> OPEN_TO_ANY_USER = Set.of("status", "why", "overview", "incidents_cluster", "incidents", "clients",
+    private static final Set<String> OPEN_TO_ANY_USER = Set.of("status", "why", "log_overwritten", "overview", "incidents_cluster",
+            "incidents", "clients",
             "space", "members", "session_open", "lease_grant", "LeaseGrant", "LeaseTimeToLive", "MemberList", "Status", "Alarm");
 
     @BeforeEach

@@ -24,7 +24,7 @@ class InjectedFaultsTest {
             new ReplicaConfig.Compaction(40_000, 5), 1_000,
             new ReplicaConfig.KeptReadys(100, 1 << 20), new ReplicaConfig.FlowControl(256, 1 << 20, 256L << 20), 20_000);
 
-    private final TestCluster cluster = TestCluster.of(3, 4, FREQUENT_SNAPSHOTS);
+    private TestCluster cluster = TestCluster.of(3, 4, FREQUENT_SNAPSHOTS);
 
     private void inject(long id, Consumer<InjectedFaults> change) {
         cluster.replica(id).inject(change);
@@ -114,5 +114,33 @@ class InjectedFaultsTest {
         assertThat(cluster.replica(held).instruments().counters().snapshotsInstalled.sum()).isPositive();
         assertThat(cluster.get(held, "k")).isEqualTo("new");
         assertThat(cluster.store(held).hash()).isEqualTo(cluster.store(leader).hash());
+    }
+
+    @Test
+    void aFollowerDoesNotRepeatAProposalWhoseEntryWasOverwritten() {
+        cluster = TestCluster.of(5, 4);
+        long leader = cluster.leader();
+        long follower = cluster.follower();
+        cluster.put(leader, "k", "kept");
+        List<Long> majority = cluster.nodes.keySet().stream().filter(id -> id != leader && id != follower).toList();
+        for (long other : majority) {
+            for (long cutOff : List.of(leader, follower)) {
+                cluster.cut(cutOff, other);
+                cluster.cut(other, cutOff);
+            }
+        }
+        propose(follower, "lost");
+        cluster.until("a new leader", () -> majority.stream().anyMatch(id -> cluster.replica(id).view().leads()));
+        cluster.heal();
+        cluster.tick(60);
+        assertThat(cluster.get(follower, "k")).isEqualTo("kept");
+    }
+
+    @Test
+    void aLeaderWithAHeldClockStillSendsHeartbeats() {
+        long leader = cluster.leader();
+        inject(leader, faults -> faults.holdClock(true));
+        cluster.tick(100);
+        assertThat(cluster.leader()).isEqualTo(leader);
     }
 }
