@@ -1,6 +1,5 @@
 package dev.raftd.ctl.command;
 
-import ch.qos.logback.core.Layout;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
