@@ -144,6 +144,9 @@ final class EtcdServicesTest {
         EtcdApi.LeaderKey one = campaign(lease(60), "one").next(EtcdApi.CampaignResponse.class).getLeader();
         TestCall observer = observe();
         assertThat(leader(observer)).isEqualTo("one");
+        // until the first send is complete, several proclamations could join one batch
+        CompletableFuture.runAsync(() -> {}, observer::execute).join();
+        awaitWatchTasks();
         observer.pause();
         for (int i = 0; i < 10; i++) {
             proclaim(one, "v" + i);
