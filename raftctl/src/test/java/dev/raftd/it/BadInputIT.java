@@ -119,7 +119,7 @@ final class BadInputIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"--bogus", "put", "put onlykey", "members add x", "transfer x", "log --from x", "-o xml get k", "-e nonsense get k"})
+    @CsvSource({"--bogus", "put", "put onlykey", "members add x", "transfer 0", "log --from x", "-o xml get k", "-e nonsense get k"})
     void wrongRaftctlCommandLinesAreUsageErrors(String args) throws Exception {
         Dist.Result result = Dist.run("raftctl", args.split(" "));
         assertThat(result.err()).startsWith("raftctl: usage: ");
