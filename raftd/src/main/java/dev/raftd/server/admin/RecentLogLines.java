@@ -15,9 +15,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.KeyValuePair;
 
 /// Keeps the first and the last lines of the process's log in memory, so that `raftctl bundle` can fetch them. The first lines contain the
-/// configuration. Created by logback.xml. Thread-safe.
+/// configuration. Thread-safe.
 public final class RecentLogLines extends AppenderBase<ILoggingEvent> {
-    private static final String NAME = "RECENT";
+    public static final String NAME = "RECENT";
     private static final int FIRST_LINES = 10;
     private static final int LAST_LINES = 1_000;
     private static final int LENGTH_MAX = 2_000;

@@ -42,7 +42,7 @@ final class EtcdLog extends LayoutBase<ILoggingEvent> {
     static void configure(String format, String level, LogOutputs outputs) throws UsageException {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         if (format.equals("text") && outputs.names().equals(List.of("stderr")) && !JournalStream.ERR.isConnected()) {
-            // as in logback.xml
+            // as in DefaultLog
             context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).setLevel(level(level));
         } else {
             configure(context, format, level, outputs);
@@ -55,8 +55,8 @@ final class EtcdLog extends LayoutBase<ILoggingEvent> {
         layout.setContext(context);
         layout.start();
         root.setLevel(level(level));
-        // logback.xml's other appender stays attached: it keeps the recent lines for 'raftctl bundle'
-        root.detachAppender("STDERR");
+        // the other appender stays attached: it keeps the recent lines for 'raftctl bundle'
+        root.detachAppender(DefaultLog.STDERR);
         for (String output : outputs.names()) {
             OutputStreamAppender<ILoggingEvent> appender = appender(context, output, outputs.rotation());
             LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
@@ -78,7 +78,7 @@ final class EtcdLog extends LayoutBase<ILoggingEvent> {
             // etcd treats an empty format as the default
             case "json", "" -> new EtcdLog();
             case "console", "text" -> {
-                OutputStreamAppender<ILoggingEvent> stderr = (OutputStreamAppender<ILoggingEvent>) root.getAppender("STDERR");
+                OutputStreamAppender<ILoggingEvent> stderr = (OutputStreamAppender<ILoggingEvent>) root.getAppender(DefaultLog.STDERR);
                 yield ((LayoutWrappingEncoder<ILoggingEvent>) stderr.getEncoder()).getLayout();
             }
             default -> throw new UsageException("--log-format: '" + format + "' is not json or console");

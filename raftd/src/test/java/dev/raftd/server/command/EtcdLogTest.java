@@ -6,12 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.ConsoleAppender;
-import ch.qos.logback.core.joran.spi.JoranException;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.settings.Dialect;
 import dev.raftd.server.settings.LogOutputs;
@@ -43,18 +41,16 @@ final class EtcdLogTest {
                 """);
     }
 
-    private static LoggerContext logbackXml() throws JoranException {
+    private static LoggerContext defaultLog() {
         LoggerContext context = new LoggerContext();
         context.setMDCAdapter(new LogbackMDCAdapter());
-        JoranConfigurator configurator = new JoranConfigurator();
-        configurator.setContext(context);
-        configurator.doConfigure(EtcdLog.class.getResource("/logback.xml"));
+        DefaultLog.applyTo(context);
         return context;
     }
 
     @Test
     void recentLinesAreKeptForTheBundle(@TempDir Path dir) throws Exception {
-        LoggerContext context = logbackXml();
+        LoggerContext context = defaultLog();
         EtcdLog.configure(context, "json", "info", new LogOutputs(List.of(dir.resolve("etcd.log").toString()), null));
         Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         assertThat(root.getAppender("RECENT").isStarted()).isTrue();
@@ -66,7 +62,7 @@ final class EtcdLogTest {
 
     @Test
     void theConsoleFormatShowsTheFields() throws Exception {
-        Logger root = logbackXml().getLogger(Logger.ROOT_LOGGER_NAME);
+        Logger root = defaultLog().getLogger(Logger.ROOT_LOGGER_NAME);
         ConsoleAppender<ILoggingEvent> console = (ConsoleAppender<ILoggingEvent>) root.getAppender("STDERR");
         LoggingEvent event = new LoggingEvent("", root, Level.INFO, "two\nlines", null, null);
         assertThat(new String(console.getEncoder().encode(event), StandardCharsets.UTF_8)).endsWith(" INFO  ROOT: two | lines\n");
@@ -78,7 +74,7 @@ final class EtcdLogTest {
 
     @Test
     void theConsoleFormatUsesTheLevelAndTheOutputs(@TempDir Path dir) throws Exception {
-        LoggerContext context = logbackXml();
+        LoggerContext context = defaultLog();
         EtcdLog.configure(context, "console", "warn", new LogOutputs(List.of(dir.resolve("etcd.log").toString()), null));
         Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.info("hidden");
@@ -97,7 +93,7 @@ final class EtcdLogTest {
     void etcdsFlagsRotateTheFile(@TempDir Path dir) throws Exception {
         Sources sources = flags("--enable-log-rotation", "--log-outputs=" + dir.resolve("etcd.log"),
                 "--log-rotation-config-json={\"MaxSize\": 1, \"maxage\": null, \"size\": 2}");
-        LoggerContext context = logbackXml();
+        LoggerContext context = defaultLog();
         EtcdLog.configure(context, "json", "info", LogOutputs.of(sources));
         for (int i = 0; i < 11; i++) {
             context.getLogger("test").info("x".repeat(100_000));
@@ -134,7 +130,7 @@ final class EtcdLogTest {
 
     @Test
     void anUnknownFormatIsRejected() {
-        assertThatThrownBy(() -> EtcdLog.configure(logbackXml(), "xml", "info", new LogOutputs(List.of("stderr"), null)))
+        assertThatThrownBy(() -> EtcdLog.configure(defaultLog(), "xml", "info", new LogOutputs(List.of("stderr"), null)))
                 .hasMessage("--log-format: 'xml' is not json or console");
     }
 }

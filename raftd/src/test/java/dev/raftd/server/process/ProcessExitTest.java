@@ -2,6 +2,8 @@ package dev.raftd.server.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.LoggerContext;
+import dev.raftd.server.command.DefaultLog;
 import dev.raftd.server.transport.PeerDialer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +21,7 @@ final class ProcessExitTest {
     void theReasonIsTheLastLineAlthoughOtherThreadsKeepLogging(@TempDir Path dir) throws Exception {
         Path output = dir.resolve("stderr");
         ProcessBuilder command = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--enable-native-access=ALL-UNNAMED", "-Dlogback.configurationFile=logback.xml", "-cp",
+                "--enable-native-access=ALL-UNNAMED", "-cp",
                 System.getProperty("java.class.path"), Child.class.getName(), dir.toString()).redirectError(output.toFile());
         command.environment().keySet().removeIf(name -> name.startsWith("RAFTD_LOG"));
         // makes the halting thread log, too: that must not deadlock with the others
@@ -39,6 +41,9 @@ final class ProcessExitTest {
         private Child() {}
 
         public static void main(String[] args) throws InterruptedException {
+            LoggerContext loggers = (LoggerContext) LoggerFactory.getILoggerFactory();
+            loggers.reset();
+            DefaultLog.applyTo(loggers);
             Logger log = LoggerFactory.getLogger(Child.class);
             CountDownLatch logging = new CountDownLatch(1);
             for (int i = 0; i < 4; i++) {
