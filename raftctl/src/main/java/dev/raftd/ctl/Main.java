@@ -1,5 +1,6 @@
 package dev.raftd.ctl;
 
+import dev.raftd.ctl.client.MemberConnections;
 import dev.raftd.ctl.command.CommandTree;
 import dev.raftd.ctl.command.Session;
 import dev.raftd.ctl.output.LineOutput;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 
 /// Entry point of raftctl.
@@ -42,6 +44,9 @@ public final class Main {
             System.exit(USAGE);
             return;
         }
+        if (CommandTree.sendsRequests(List.of(words))) {
+            Thread.ofPlatform().daemon().name("libraries").start(MemberConnections::initializeLibraries);
+        }
         int status;
         try (Session session = new Session(System.in, out, err, isTerminal, environment)) {
             status = new CommandTree(session).execute(words);
@@ -52,7 +57,10 @@ public final class Main {
                     "raftctl: io: cannot write the output: " + error.getMessage() + "; check the disk or the program that reads it"));
             status = IO_ERROR;
         }
-        System.exit(status);
+        // System.exit searches all jars for a logger, which a command without a request would otherwise not open
+        if (status != 0 || Thread.activeCount() > 1) {
+            System.exit(status);
+        }
     }
 
     /// Always prints UTF-8, independent of the locale, because the API's strings are UTF-8.

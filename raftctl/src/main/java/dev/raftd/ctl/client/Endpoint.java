@@ -51,6 +51,17 @@ public record Endpoint(String url) {
         return HttpUrl.get(url).port();
     }
 
+    /// A record's own `equals` and `hashCode` generate code at their first call, which would add 10 ms to every command.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Endpoint endpoint && url.equals(endpoint.url);
+    }
+
+    @Override
+    public int hashCode() {
+        return url.hashCode();
+    }
+
     @Override
     public String toString() {
         return url;

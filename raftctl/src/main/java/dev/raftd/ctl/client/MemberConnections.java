@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.raftd.api.ApiJson;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.GetResponse;
 import dev.raftd.api.Paths;
 import dev.raftd.api.Problem;
 import java.io.IOException;
@@ -126,6 +127,15 @@ public final class MemberConnections implements AutoCloseable {
         cancelled = parent == null ? new AtomicBoolean() : parent.cancelled;
         this.clock = clock;
         network = parent == null ? new ClockedNetwork(clock) : parent.network;
+    }
+
+    /// Lets Jackson initialize its classes. That takes as long as parsing the command line, so a second processor can do it meanwhile.
+    public static void initializeLibraries() {
+        try {
+            ApiJson.lenient().readValue("null", GetResponse.class);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /// Connections with another identity. They are cancelled and closed together with these.

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.command;
 
+import java.util.Collections;
 import dev.raftd.ctl.dev.DevFaults;
 import dev.raftd.ctl.shell.ShellState;
 import dev.raftd.ctl.shell.CommandRunner;
@@ -9,10 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.ArgSpec;
@@ -28,6 +27,7 @@ import picocli.CommandLine;
 public final class CommandTree implements CommandRunner {
     private static final int HELP_WIDTH = 80;
     private static final Map<String, Function<Invocation, Object>> COMMANDS = commandsInOrder();
+    private static final Set<String> LOCAL = Set.of("version", "completion", "lab", "replay");
 
     private final Session session;
 
@@ -110,8 +110,7 @@ public final class CommandTree implements CommandRunner {
 
     @Override
     public int execute(List<String> words, @Nullable TextInput following) {
-        // If an argument, such as a key, equals a command's name, that command is created but not used.
-        return build(words, following).execute(FileOption.asArgument(words.toArray(String[]::new)));
+        return build(words, following, needed(words)).execute(FileOption.asArgument(words.toArray(String[]::new)));
     }
 
     @Override
@@ -124,7 +123,7 @@ public final class CommandTree implements CommandRunner {
 
     @Override
     public CommandSpec commands() {
-        return build(List.of(), null).getCommandSpec();
+        return build(List.of(), null, COMMANDS.keySet()).getCommandSpec();
     }
 
     @Override
@@ -134,16 +133,32 @@ public final class CommandTree implements CommandRunner {
                 faults == null ? List.of() : faults.ids());
     }
 
-    /// Creates only the commands that the line names. Creates all commands if the line names none, or names `help`.
-    private CommandLine build(List<String> words, @Nullable TextInput following) {
+    /// The commands that a line needs, because building all models takes longer than a request. Help and errors need all of them.
+    static Set<String> needed(List<String> words) {
+        int index = FileOption.indexOfCommand(words);
+        if (index >= words.size()) {
+            boolean isPlain = words.stream()
+                    .allMatch(word -> !word.startsWith("-") || FileOption.hasValue(word) || word.equals("-V") || word.equals("--version"));
+            return isPlain ? Set.of() : COMMANDS.keySet();
+        }
+        String name = CommandAliases.ALIASES.getOrDefault(words.get(index), words.get(index));
+        return COMMANDS.containsKey(name) && !name.equals("help") ? Set.of(name) : COMMANDS.keySet();
+    }
+
+    /// Whether the line runs one command that reads JSON from a member, as most do.
+    public static boolean sendsRequests(List<String> words) {
+        Set<String> commands = needed(words);
+        return commands.size() == 1 && Collections.disjoint(commands, LOCAL) && !words.contains("--help");
+    }
+
+    private CommandLine build(List<String> words, @Nullable TextInput following, Set<String> needed) {
         Set<String> named = Set.copyOf(words);
         RootCommand root = new RootCommand(session, following);
         Invocation invocation = root.invocation();
         CommandLine line = new CommandLine(root);
-        Set<String> aliased = named.stream().map(CommandAliases.ALIASES::get).filter(Objects::nonNull).collect(Collectors.toSet());
-        boolean createAll = aliased.isEmpty() && COMMANDS.keySet().stream().noneMatch(named::contains) || named.contains("help");
+
         COMMANDS.forEach((name, command) -> {
-            if (createAll || named.contains(name) || aliased.contains(name)) {
+            if (needed.contains(name)) {
                 add(line, name, command.apply(invocation), CommandAliases.aliases(name, named));
             }
         });

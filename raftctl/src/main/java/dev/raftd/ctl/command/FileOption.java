@@ -38,9 +38,13 @@ final class FileOption {
     static int indexOfCommand(List<String> line) {
         int command = 0;
         while (command < line.size() && line.get(command).startsWith("-")) {
-            command += OPTIONS_WITH_VALUE.contains(line.get(command)) ? 2 : 1;
+            command += hasValue(line.get(command)) ? 2 : 1;
         }
         return command;
+    }
+
+    static boolean hasValue(String globalOption) {
+        return OPTIONS_WITH_VALUE.contains(globalOption);
     }
 
     private static boolean isFormat(String word) {
