@@ -1,6 +1,7 @@
 package dev.raftd.text;
 
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +23,7 @@ public final class TimeText {
     private static final Pattern PART = Pattern.compile("(\\d++\\.?\\d*+|\\.\\d++)(ns|[uµμ]s|ms|s|m|h|d)");
     private static final Pattern DURATION = Pattern.compile("[+-]?(?:(?:" + PART + ")++|0)");
     /// Leaves room to add a duration to a time in milliseconds.
-    private static final BigDecimal NANOS_MAX = new BigDecimal("4e24");
+    private static final BigInteger NANOS_MAX = new BigInteger("4000000000000000000000000");
     /// A capital M is no unit, because it often stands for months.
     private static final Pattern SPOKEN_PART = Pattern.compile("(?i)(\\d{1,9}(?:\\.\\d{1,9})?|an? |one |half an? ) ?"
             + "((?:second|sec|minute|min|hour|hr|day|week)s?|[shdw]|(?-i:m))(?![a-z])");
@@ -42,14 +43,19 @@ public final class TimeText {
         if (!DURATION.matcher(text).matches()) {
             return null;
         }
-        BigDecimal nanos = PART.matcher(text).results()
-                .map(part -> new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unit(part.group(2)).toNanos())))
-                .reduce(BigDecimal.ZERO, BigDecimal::add);
+        BigInteger nanos = PART.matcher(text).results().map(part -> nanos(part.group(1), unit(part.group(2)))).reduce(BigInteger.ZERO,
+                BigInteger::add);
         if (nanos.compareTo(NANOS_MAX) > 0) {
             return null;
         }
-        BigDecimal[] seconds = (text.startsWith("-") ? nanos.negate() : nanos).divideAndRemainder(BigDecimal.valueOf(1_000_000_000));
+        BigInteger[] seconds = (text.startsWith("-") ? nanos.negate() : nanos).divideAndRemainder(BigInteger.valueOf(1_000_000_000));
         return Duration.ofSeconds(seconds[0].longValue(), seconds[1].longValue());
+    }
+
+    /// Avoids BigDecimal, whose initialization would add 20 ms to a start.
+    private static BigInteger nanos(String number, Duration unit) {
+        int decimals = number.contains(".") ? number.length() - number.indexOf('.') - 1 : 0;
+        return new BigInteger(number.replace(".", "")).multiply(BigInteger.valueOf(unit.toNanos())).divide(BigInteger.TEN.pow(decimals));
     }
 
     private static Duration unit(String name) {

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /// The paths of etcd's JSON gateway.
 final class JsonPaths {
@@ -52,8 +53,8 @@ final class JsonPaths {
         all.put("/v3beta/" + path, method);
     }
 
-    private static Message empty(String message) {
-        return DynamicMessage.getDefaultInstance(EtcdApi.getDescriptor().findMessageTypeByName(message));
+    private static Supplier<Message> empty(String message) {
+        return () -> DynamicMessage.getDefaultInstance(EtcdApi.getDescriptor().findMessageTypeByName(message));
     }
 
     private void kv() {

@@ -61,9 +61,9 @@ final class HeldViews {
     /// Above the limit, aborts the responses that have waited longest. Among equals it aborts the newest, which loses the least work. Must
     /// be called at regular intervals.
     synchronized void tick() {
-        for (StreamedResponse response : views.entrySet().stream().filter(held -> keepsTooManyFiles(held.getValue())).map(Map.Entry::getKey)
-                .toList()) {
-            revoke(response);
+        if (!views.isEmpty()) {
+            views.entrySet().stream().filter(held -> keepsTooManyFiles(held.getValue())).map(Map.Entry::getKey).toList()
+                    .forEach(this::revoke);
         }
         if (views.isEmpty()) {
             spare.recordViews(0, 0);

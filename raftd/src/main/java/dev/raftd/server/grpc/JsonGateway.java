@@ -161,7 +161,7 @@ final class JsonGateway {
     private static List<byte[]> messages(JsonMethod method, String body) throws InvalidProtocolBufferException {
         List<byte[]> messages = new ArrayList<>();
         for (String json : body.isBlank() ? List.of("{}") : method.streaming() ? split(body) : List.of(body)) {
-            Message.Builder message = method.request().newBuilderForType();
+            Message.Builder message = method.request().get().newBuilderForType();
             PARSER.merge(json, message);
             messages.add(message.build().toByteArray());
         }
@@ -288,7 +288,7 @@ final class JsonGateway {
         @Override
         public void sendEncoded(byte[] message) {
             try {
-                send(method.response().getParserForType().parseFrom(message));
+                send(method.response().get().getParserForType().parseFrom(message));
             } catch (InvalidProtocolBufferException e) {
                 throw new IllegalArgumentException("not a response of " + method.grpcPath(), e);
             }

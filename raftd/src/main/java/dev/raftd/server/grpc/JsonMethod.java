@@ -1,11 +1,12 @@
 package dev.raftd.server.grpc;
 
 import com.google.protobuf.Message;
+import java.util.function.Supplier;
 
 /// A gRPC method that is also served as JSON.
 ///
 /// @param grpcPath  such as `/etcdserverpb.KV/Put`
-/// @param request   an empty request
-/// @param response  an empty response
+/// @param request   returns an empty request; the first call builds the descriptors of the whole API
+/// @param response  returns an empty response
 /// @param streaming whether the response has one line of JSON per message
-public record JsonMethod(String grpcPath, Message request, Message response, boolean streaming) {}
+public record JsonMethod(String grpcPath, Supplier<Message> request, Supplier<Message> response, boolean streaming) {}

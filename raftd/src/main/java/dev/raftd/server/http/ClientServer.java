@@ -20,6 +20,8 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import java.io.IOException;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -64,6 +66,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
     private final Listeners listeners;
     private long limitReachedNanos;
     private volatile boolean hasClients;
+    private volatile Runnable tickTask = () -> {};
 
     /// @param context its gate is closed with this server
     /// @param routing creates the routes; receives a single-threaded executor for their timers
@@ -86,7 +89,13 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         return routes;
     }
 
+    /// Runs a task on an event loop every 100 ms, which shares the wake-up for this port's own timers. The task must not block.
+    public void onTick(Runnable task) {
+        tickTask = Uncaught.reporting(task);
+    }
+
     private void tick() {
+        tickTask.run();
         context.gate().tick();
         context.largeResponses().tick();
         if (context.departure().tick()) {
@@ -110,6 +119,11 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
     /// Binds addresses. Clients can connect, but are not served before [#accept] is called.
     public SecurablePort port(ListenerRole role) {
         return (host, port, tls) -> listeners.bind(host, port, listeners.secured(tls, channel -> serve(channel, role)));
+    }
+
+    /// Opens a client's connection that no other process can use.
+    public Socket connectPrivately() throws IOException {
+        return Listeners.connectPrivately(loops, channel -> serve(channel, ListenerRole.CLIENTS));
     }
 
     /// Starts serving clients on all bound addresses.

@@ -56,6 +56,9 @@ final class ClientIncidents {
 
     void sample(Workload workload, UnaryOperator<Workload> withoutKeys, long nowMillis) {
         List<ClientFinding> findings = ClientTrouble.problems(List.of(workload));
+        if (findings.isEmpty() && ongoing.isEmpty()) {
+            return;
+        }
         for (CauseCode code : CODES) {
             List<ClientFinding> current = of(code, findings);
             Episode open = ongoing.get(code);

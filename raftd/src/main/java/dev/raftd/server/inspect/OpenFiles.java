@@ -4,17 +4,19 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import dev.raftd.api.Evidence.Descriptors;
 import java.io.File;
 import java.lang.management.ManagementFactory;
+import java.lang.management.OperatingSystemMXBean;
 import org.jspecify.annotations.Nullable;
 
 /// Counts the file descriptors of this process, even if it cannot open another one. Thread-safe.
 public final class OpenFiles {
     private static final File DIRECTORY = new File("/proc/self/fd");
+    private static final OperatingSystemMXBean SYSTEM = ManagementFactory.getOperatingSystemMXBean();
 
     private OpenFiles() {}
 
     /// Returns null if the operating system has no open-file limit.
     public static @Nullable Descriptors count() {
-        if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os)) {
+        if (!(SYSTEM instanceof UnixOperatingSystemMXBean os)) {
             return null;
         }
         long max = os.getMaxFileDescriptorCount();

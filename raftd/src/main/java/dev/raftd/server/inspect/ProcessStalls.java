@@ -2,11 +2,10 @@ package dev.raftd.server.inspect;
 
 import dev.raftd.api.Evidence;
 import dev.raftd.server.memory.MemoryPlan;
-import java.io.BufferedReader;
 import java.io.File;
-import java.io.FileReader;
+import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.InputStream;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProcessStalls {
     private static final String CGROUPS = "/sys/fs/cgroup";
     private static final Pattern THROTTLED = Pattern.compile("throttled_(usec|time) (\\d+)");
+    private static final File GROUPS = new File("/proc/self/cgroup");
     private static final File PRESSURE = new File("/proc/pressure/cpu");
     private static final Pattern WAITED = Pattern.compile("some avg10=(\\d+)\\..*");
     private static final File PROCESS = new File("/proc/self/status");
@@ -32,6 +32,7 @@ public final class ProcessStalls {
             .filter(collector -> !collector.getName().contains("Concurrent")).toList();
     private final RecentValues collectionMillis = new RecentValues(Long::sum);
     private final RecentValues throttledMillis = new RecentValues(Long::sum);
+    private String groups = "";
     private @Nullable File cpuStat;
     private long collectionMillisBefore;
     private long throttledNanosBefore;
@@ -48,7 +49,9 @@ public final class ProcessStalls {
         long collected = totalCollectionMillis();
         collectionMillis.add(collected - collectionMillisBefore, nowNanos);
         collectionMillisBefore = collected;
-        File currentStat = cpuStat();
+        String currentGroups = text(GROUPS);
+        File currentStat = currentGroups.equals(groups) ? cpuStat : cpuStat(currentGroups);
+        groups = currentGroups;
         long throttled = totalThrottledNanos(currentStat);
         // a process can be moved to another group while it runs
         if (Objects.equals(currentStat, cpuStat)) {
@@ -56,8 +59,8 @@ public final class ProcessStalls {
         }
         cpuStat = currentStat;
         throttledNanosBefore = throttled;
-        pressurePercent = pressurePercent(lines(PRESSURE));
-        swappedBytes = swappedBytes(lines(PROCESS));
+        pressurePercent = pressurePercent(line(PRESSURE, "some "));
+        swappedBytes = swappedBytes(line(PROCESS, "VmSwap:"));
         descriptors = OpenFiles.count();
     }
 
@@ -94,7 +97,7 @@ public final class ProcessStalls {
 
     /// Throttled nanoseconds since the control group was created; 0 without a CPU limit.
     private static long totalThrottledNanos(@Nullable File file) {
-        return file == null ? 0 : throttledNanos(lines(file));
+        return file == null ? 0 : throttledNanos(line(file, "throttled_"));
     }
 
     /// @param stat lines of `cpu.stat`, such as `throttled_usec 1500` (cgroup v2) or `throttled_time 1500000` (cgroup v1, nanoseconds)
@@ -110,9 +113,9 @@ public final class ProcessStalls {
 
     /// In a container, the control group's files are in the top directory. Otherwise they are in the directory that `/proc/self/cgroup`
     /// names.
-    private static @Nullable File cpuStat() {
+    private static @Nullable File cpuStat(String groups) {
         List<File> candidates = new ArrayList<>();
-        for (String line : lines(new File("/proc/self/cgroup"))) {
+        for (String line : groups.split("\n")) {
             String[] parts = line.split(":", 3);
             if (parts.length == 3 && (parts[1].isEmpty() || List.of(parts[1].split(",")).contains("cpu"))) {
                 String controller = parts[1].isEmpty() ? "" : "/" + parts[1];
@@ -123,12 +126,19 @@ public final class ProcessStalls {
         return candidates.stream().filter(File::canRead).findFirst().orElse(null);
     }
 
+    /// The line with this start, if there is one.
+    private static List<String> line(File file, String start) {
+        String text = "\n" + text(file) + "\n";
+        int from = text.indexOf("\n" + start) + 1;
+        return from == 0 ? List.of() : List.of(text.substring(from, text.indexOf('\n', from)));
+    }
+
     /// Reads a kernel pseudo-file, which involves no disk I/O.
-    private static List<String> lines(File file) {
-        try (BufferedReader reader = new BufferedReader(new FileReader(file, StandardCharsets.US_ASCII))) {
-            return reader.lines().toList();
-        } catch (IOException | UncheckedIOException e) {
-            return List.of();
+    private static String text(File file) {
+        try (InputStream in = new FileInputStream(file)) {
+            return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+        } catch (IOException e) {
+            return "";
         }
     }
 }

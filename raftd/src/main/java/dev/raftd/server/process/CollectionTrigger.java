@@ -1,10 +1,5 @@
 package dev.raftd.server.process;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
-import dev.raftd.server.task.Task;
-import java.lang.management.ManagementFactory;
-import java.util.List;
-import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /// Starts a concurrent garbage collection when the old generation has grown by a fixed share of the live data. Confined to one thread.
@@ -21,11 +16,6 @@ public final class CollectionTrigger implements Runnable {
     /// Limits on the free part of the heap after a collection. Lower limits would make G1 shrink and grow the heap constantly.
     private static final long FREE_BYTES_LOW = 128L << 20;
     private static final long FREE_BYTES_HIGH = 320L << 20;
-    /// When the start is over, a member with less data than this collects once, so that G1 returns the heap that only the start needed.
-    private static final long SMALL_BYTES = 24L << 20;
-    private static final long START_SECONDS = 20;
-    private static final String FREE_MIN_OPTION = "MinHeapFreeRatio";
-    private static final String FREE_MAX_OPTION = "MaxHeapFreeRatio";
 
     /// The range in which G1 keeps the free share of the heap.
     record FreeShare(int minPercent, int maxPercent) {
@@ -35,7 +25,7 @@ public final class CollectionTrigger implements Runnable {
                     Math.min(maxPercent, percent(FREE_BYTES_HIGH, usedBytes)));
         }
 
-        private static int percent(long freeBytes, long usedBytes) {
+        static int percent(long freeBytes, long usedBytes) {
             return (int) Math.ceilDiv(100 * freeBytes, freeBytes + usedBytes);
         }
     }
@@ -56,25 +46,6 @@ public final class CollectionTrigger implements Runnable {
         liveBytes = oldBytes.getAsLong();
     }
 
-    /// Empty unless `System.gc()` runs concurrently, because a stop-the-world collection would pause the member.
-    public static Optional<CollectionTrigger> forThisProcess() {
-        HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        boolean isConcurrent = Boolean.parseBoolean(jvm.getVMOption("ExplicitGCInvokesConcurrent").getValue());
-        FreeShare configured = new FreeShare(Integer.parseInt(jvm.getVMOption(FREE_MIN_OPTION).getValue()),
-                Integer.parseInt(jvm.getVMOption(FREE_MAX_OPTION).getValue()));
-        return ManagementFactory.getMemoryPoolMXBeans().stream().filter(pool -> isConcurrent && pool.getName().equals("G1 Old Gen"))
-                .findAny().map(old -> new CollectionTrigger(() -> old.getUsage().getUsed(), Runtime.getRuntime().maxMemory(),
-                        () -> collect(jvm, configured.limitedFor(old.getUsage().getUsed()))));
-    }
-
-    private static void collect(HotSpotDiagnosticMXBean jvm, FreeShare free) {
-        // the JVM rejects a maximum below the current minimum
-        jvm.setVMOption(FREE_MIN_OPTION, "0");
-        jvm.setVMOption(FREE_MAX_OPTION, Integer.toString(free.maxPercent));
-        jvm.setVMOption(FREE_MIN_OPTION, Integer.toString(free.minPercent));
-        System.gc();
-    }
-
     @Override
     public void run() {
         long usedBytes = oldBytes.getAsLong();
@@ -87,14 +58,4 @@ public final class CollectionTrigger implements Runnable {
         }
     }
 
-    void collectIfSmall() {
-        if (oldBytes.getAsLong() < SMALL_BYTES) {
-            collection.run();
-        }
-    }
-
-    public List<Task> tasks() {
-        return List.of(Task.of("the heap check", "heap", 0, PERIOD_MILLIS, this),
-                Task.of("the collection after the start", "heap", START_SECONDS * 1_000, Task.NEVER, this::collectIfSmall));
-    }
 }

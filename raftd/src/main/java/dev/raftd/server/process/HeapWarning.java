@@ -1,10 +1,10 @@
 package dev.raftd.server.process;
 
+import dev.raftd.server.task.Task;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -20,36 +20,44 @@ public final class HeapWarning {
     private static final long CHECK_MILLIS = 250;
     private static final long REPEAT_SECONDS = 5;
 
-    private HeapWarning() {}
+    private final MemoryPoolMXBean old;
+    private final LongSupplier indexBytes;
+    private final Consumer<String> warn;
+    private final long heapBytes = Runtime.getRuntime().maxMemory();
+    private final long fullBytes;
+    private long largestBytes;
 
-    /// @param warn receives the warning on a dedicated thread
-    public static void start(LongSupplier indexBytes, Consumer<String> warn) {
-        // only the old generation supports a threshold
-        ManagementFactory.getMemoryPoolMXBeans().stream()
-                .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported()).findAny()
-                .ifPresent(old -> Thread.ofPlatform().daemon().name("heap-warning").start(() -> watch(old, indexBytes, warn)));
+    private HeapWarning(MemoryPoolMXBean old, LongSupplier indexBytes, Consumer<String> warn) {
+        this.old = old;
+        this.indexBytes = indexBytes;
+        this.warn = warn;
+        fullBytes = old.getUsage().getMax() / 100 * FULL_PERCENT;
     }
 
-    private static void watch(MemoryPoolMXBean old, LongSupplier indexBytes, Consumer<String> warn) {
-        long heapBytes = Runtime.getRuntime().maxMemory();
-        old.setUsageThreshold(old.getUsage().getMax() / 100 * FULL_PERCENT);
+    /// @param warn receives the warning on a dedicated thread
+    /// @param wake ends the pause of the task with the given name
+    public static Optional<Task> task(LongSupplier indexBytes, Consumer<String> warn, Consumer<String> wake) {
+        // only the old generation supports a threshold
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported()).findAny()
+                .map(old -> new HeapWarning(old, indexBytes, warn).task(wake));
+    }
+
+    private Task task(Consumer<String> wake) {
+        Task task = new Task("the heap warning", "heap-warning", 0, CHECK_MILLIS, this::check);
+        old.setUsageThreshold(fullBytes);
         // a small heap can fill up in a fraction of a second, so polling alone would be too slow
-        Semaphore exceeded = new Semaphore(0);
-        ((NotificationEmitter) ManagementFactory.getMemoryMXBean()).addNotificationListener((_, _) -> exceeded.release(), null, null);
-        long largestBytes = 0;
-        try {
-            while (true) {
-                long bytes = indexBytes.getAsLong();
-                // an index that has fitted so far is no reason to expect a failure
-                Optional<String> warning = warning(heapBytes, old.getUsage().getUsed() >= old.getUsageThreshold(),
-                        bytes > largestBytes ? bytes : 0);
-                largestBytes = Math.max(largestBytes, bytes);
-                warning.ifPresent(warn);
-                exceeded.tryAcquire(warning.isPresent() ? TimeUnit.SECONDS.toMillis(REPEAT_SECONDS) : CHECK_MILLIS, TimeUnit.MILLISECONDS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        ((NotificationEmitter) ManagementFactory.getMemoryMXBean()).addNotificationListener((_, _) -> wake.accept(task.name()), null, null);
+        return task;
+    }
+
+    private long check() {
+        long bytes = indexBytes.getAsLong();
+        // an index that has fitted so far is no reason to expect a failure
+        Optional<String> warning = warning(heapBytes, old.getUsage().getUsed() >= fullBytes, bytes > largestBytes ? bytes : 0);
+        largestBytes = Math.max(largestBytes, bytes);
+        warning.ifPresent(warn);
+        return warning.isPresent() ? TimeUnit.SECONDS.toMillis(REPEAT_SECONDS) : CHECK_MILLIS;
     }
 
     /// @param indexBytes size of the index; 0 if it has been that large before

@@ -51,6 +51,9 @@ final class Backups {
     }
 
     void ticked(MemberView view, long term, long tick) {
+        if (waiting.isEmpty()) {
+            return;
+        }
         fail(w -> w.deadlineTick <= tick, ErrorCode.TIMEOUT, "the snapshot did not complete in time");
         serve(view, term);
     }

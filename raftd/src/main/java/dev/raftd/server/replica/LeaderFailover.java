@@ -137,6 +137,10 @@ final class LeaderFailover {
         }
     }
 
+    boolean hasStream(long peer) {
+        return openStreams.contains(peer);
+    }
+
     void streamEnded(long peer) {
         openStreams.remove(peer);
         endedStreams.add(peer);

@@ -4,10 +4,14 @@ import dev.raftd.raft.RawNode;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.server.membership.MemberView;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /// Connects [LeaderFailover] and [LeaderTimeout] to the rest of the member. Confined to the raft loop, except for [#expectsLeader].
 final class LeaderMonitor implements LeaderFailover.Host {
+    /// The term of the entries that add the founders. The first election has the next one.
+    private static final long FOUNDING_TERM = 1;
+
     private final long self;
     private final RawNode raft;
     private final ReadyProcessor processor;
@@ -19,6 +23,7 @@ final class LeaderMonitor implements LeaderFailover.Host {
     final LeaderFailover failover;
     /// The leader after the last turn.
     private long lastLeader;
+    private boolean isFounding;
 
     /// @param loop runs a task on the raft loop later
     LeaderMonitor(ReadyProcessor.ReplicaParts parts, ReadyProcessor processor, Executor loop, BooleanSupplier isFitToLead) {
@@ -44,7 +49,28 @@ final class LeaderMonitor implements LeaderFailover.Host {
         }
         lastLeader = view.leader();
         timeout.run(view, processor.tick(), isFitToLead.getAsBoolean());
-        return failover.run(nowNanos);
+        return failover.run(nowNanos) || startFirstElection(view);
+    }
+
+    /// Has no effect with an election timeout above the default, because that is how users keep a member from leading.
+    void expectFirstElection(ReplicaConfig.ReplicaTiming timing) {
+        isFounding = timing.electionNanos() <= TimeUnit.SECONDS.toNanos(1);
+    }
+
+    /// The founder with the lowest id campaigns once, as soon as it is connected to all others. If that fails, the timeouts remain.
+    private boolean startFirstElection(MemberView view) {
+        isFounding = isFounding && view.term() <= FOUNDING_TERM;
+        if (!isFounding || !mayLead()
+                || !view.conf().voters().stream().allMatch(id -> id == self || (Long.compareUnsigned(self, id) < 0 && isConnected(id)))) {
+            return false;
+        }
+        isFounding = false;
+        raft.campaign();
+        return true;
+    }
+
+    private boolean isConnected(long peer) {
+        return failover.hasStream(peer) && transport.links().stream().anyMatch(link -> link.peer() == peer && link.connected());
     }
 
     /// See [Requests#expectsLeader]. Any thread.

@@ -320,6 +320,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     /// to wait for. The random part of the timeout remains, so that they do not all campaign together.
     public void advanceElectionTicks() {
         node.post(new Event.LoopAction(core -> {
+            monitor.expectFirstElection(config.timing());
             for (int tick = 2; tick < config.timing().electionTicks(); tick++) {
                 core.tick();
             }

@@ -112,6 +112,9 @@ final class FillForecast {
     private double steadyRate(Period period, ToLongFunction<Usage> size) {
         long nowMillis = usages.points().getLast().millis();
         long quarterMillis = period.seconds * 1_000L / QUARTERS;
+        if (size.applyAsLong(usages.points().getLast().value()) <= size.applyAsLong(usages.nearest(nowMillis - quarterMillis).value())) {
+            return 0;
+        }
         List<Point<Usage>> points = IntStream.rangeClosed(0, QUARTERS)
                 .mapToObj(i -> usages.nearest(nowMillis - (QUARTERS - i) * quarterMillis)).toList();
         if (nowMillis - points.getFirst().millis() < QUARTERS * quarterMillis - quarterMillis / 2) {

@@ -54,6 +54,7 @@ public final class RealHost implements StartHost {
     public final MemberConfig config;
     public final MemberTls tls;
     public final PeerDialer dialer;
+    private Runnable whileListening = () -> {};
     public final SourceDialer source;
     public final ListenAddresses addresses;
     private final Path dir;
@@ -167,7 +168,7 @@ public final class RealHost implements StartHost {
 
     @Override
     public @Nullable CallingMember listen(long millis) throws UsageException, UnavailableException {
-        CallingMember caller = waiting.listen(millis);
+        CallingMember caller = waiting.listen(millis, whileListening);
         if (caller != null) {
             witnesses.add(caller.url());
         }
@@ -252,5 +253,10 @@ public final class RealHost implements StartHost {
     public ProcessExit exitOf(ClusterConfig cluster) {
         return new ProcessExit(cluster.id(), dir, config.process().removedStatus(),
                 Stream.concat(cluster.otherPeerUrls().stream(), witnesses.stream()).distinct().toList(), dialer);
+    }
+
+    /// Sets work for the time in which a start only waits for calls from other members.
+    public void whileListening(Runnable work) {
+        whileListening = work;
     }
 }

@@ -377,18 +377,21 @@ public final class DataDir implements AutoCloseable {
 
     public static @Nullable String readNote(Disk root, String name) {
         try {
-            Disk.FileSize found = root.list().stream().filter(f -> f.name().equals(name)).findFirst().orElse(null);
-            if (found == null) {
+            if (root.list().stream().noneMatch(f -> f.name().equals(name))) {
                 return null;
             }
-            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(found.sizeBytes(), NOTE_BYTES_MAX));
             try (DiskFile file = root.open(name, Disk.OpenMode.READ)) {
-                DiskIo.read(file, bytes, 0);
+                return readNote(file);
             }
-            return StandardCharsets.UTF_8.decode(bytes.flip()).toString().strip();
         } catch (IOException e) {
             throw StorageException.of(e, "cannot read " + root.path(name));
         }
+    }
+
+    static String readNote(DiskFile file) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), NOTE_BYTES_MAX));
+        DiskIo.read(file, bytes, 0);
+        return StandardCharsets.UTF_8.decode(bytes.flip()).toString().strip();
     }
 
     /// Writes a note, which is text used only for display. The file is not synced, because a sync would delay the log.

@@ -2,6 +2,7 @@ package dev.raftd.server.storage;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,8 @@ final class LogSample {
     synchronized boolean isOverwritten() throws IOException {
         byte[] before = sample;
         byte[] now = sampledEnd == null ? before : bytesBefore(sampledEnd);
-        if (IntStream.range(0, Math.min(before.length, now.length)).filter(i -> before[i] != now[i]).count() >= CHANGED_BYTES_MIN) {
+        if (!Arrays.equals(before, now)
+                && IntStream.range(0, Math.min(before.length, now.length)).filter(i -> before[i] != now[i]).count() >= CHANGED_BYTES_MIN) {
             return true;
         }
         LogPosition end = durableEnd.get();

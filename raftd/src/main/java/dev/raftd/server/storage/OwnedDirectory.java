@@ -57,8 +57,14 @@ public final class OwnedDirectory {
         }
     }
 
-    private String readIncarnation() {
-        return Objects.requireNonNullElse(DataDir.readNote(root, DataDir.INCARNATION), "");
+    /// Does not list the directory, as [DataDir#readNote] would.
+    private String readIncarnation() throws IOException {
+        if (root.fileKey(DataDir.INCARNATION) == null) {
+            return "";
+        }
+        try (DiskFile file = root.open(DataDir.INCARNATION, Disk.OpenMode.READ)) {
+            return DataDir.readNote(file);
+        }
     }
 
     private void remember(Disk directory, String name) throws IOException {

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 ///
 /// @param thread      tasks with the same thread run one at a time
 /// @param firstMillis the pause before the first run
-/// @param periodMillis the shortest pause after a failure
+/// @param periodMillis the regular pause, and the shortest one after a failure; 0 for none
 /// @param run         may block, and returns the pause in milliseconds before its next run
 public record Task(String name, String thread, long firstMillis, long periodMillis, LongSupplier run) {
     /// The pause of a task that runs again only if it is woken.

@@ -107,8 +107,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             server.metrics().refused("too_many_connections");
             replaced.close();
         }
-        ctx.executor().schedule(() -> closeIfNoRequest(ctx), server.config().limits().admission().handshakeTimeoutMillis(),
+        var timeout = ctx.executor().schedule(() -> closeIfNoRequest(ctx), server.config().limits().admission().handshakeTimeoutMillis(),
                 TimeUnit.MILLISECONDS);
+        ctx.channel().closeFuture().addListener(_ -> timeout.cancel(false));
     }
 
     private void closeIfNoRequest(ChannelHandlerContext ctx) {

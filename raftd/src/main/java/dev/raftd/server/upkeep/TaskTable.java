@@ -15,10 +15,9 @@ import dev.raftd.server.http.ClientServer;
 import dev.raftd.server.inspect.Alarms;
 import dev.raftd.server.inspect.HistoryFiles;
 import dev.raftd.server.inspect.Inspector;
-import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.net.EventLoops;
-import dev.raftd.server.process.CollectionTrigger;
+import dev.raftd.server.process.G1Collector;
 import dev.raftd.server.process.HeapWarning;
 import dev.raftd.server.process.LostDataException;
 import dev.raftd.server.process.ServiceManager;
@@ -42,6 +41,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,7 +54,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
         FatalHandler fatal) implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TaskTable.class);
     private static final long SECOND = 1_000;
-    private static final long TICK = EtcdServices.TICK.toMillis();
+
     private static final long READY_CHECK_MILLIS = 20;
     private static final Duration NOTICE_TIMEOUT = Duration.ofMillis(300);
     /// A target that does not answer must not keep the member from stopping.
@@ -64,6 +64,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
     /// The thread for tasks that wait for other members.
     private static final String CHECKS = "hash-check";
     private static final String SAVING = "saving the history";
+    private static final String STARTING_COPY = "the start of the copy";
 
     public record Subjects(Replica replica, Gate gate, EtcdServices etcd, CopyDriver copy, @Nullable Archiver archiver,
             HistoryFiles history, DirectoryWatch directory, AddressKeeper addresses) {}
@@ -72,18 +73,24 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
 
     public void start(PrometheusRegistry registry) {
         warnAboutTheMachine();
-        HeapWarning.start(this::indexBytes, text -> notifyPeers(CauseCode.MEMORY_SHORT.toString(), text));
+
         SpaceSampler space = new SpaceSampler(member.replica, member.gate.space().tracker(), config.storage().size().raisesAlarm());
         space.exportTo(registry);
         tasks.start(rows(space));
+        AtomicBoolean isCopying = new AtomicBoolean();
+        ports.clients.onTick(() -> {
+            member.etcd.tick();
+            if (member.copy.hasSource() && !isCopying.getAndSet(true)) {
+                tasks.wake(STARTING_COPY);
+            }
+        });
     }
 
     /// The columns are the name, the thread, the first pause, the period and the work.
     private List<Task> rows(SpaceSampler space) {
         Alarms alarms = member.replica.instruments().alarms();
         List<Task> rows = new ArrayList<>(List.of(
-                Task.of("the watch progress report", TIMER, TICK, TICK, member.etcd::tick),
-                new Task("the start of the copy", TIMER, 0, this::startCopy),
+                new Task(STARTING_COPY, TIMER, NEVER, this::startCopy),
                 Task.of("the connection check", TIMER, SECOND, SECOND,
                         () -> ports.clients.reportConnectionLimit(alarms, System.nanoTime())),
                 Task.of("the check of the peer port", TIMER, SECOND, SECOND, this::checkPeerPort),
@@ -108,7 +115,8 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
         if (member.archiver != null) {
             rows.addAll(member.archiver.tasks());
         }
-        CollectionTrigger.forThisProcess().ifPresent(trigger -> rows.addAll(trigger.tasks()));
+        HeapWarning.task(this::indexBytes, text -> notifyPeers(CauseCode.MEMORY_SHORT.toString(), text), tasks::wake).ifPresent(rows::add);
+        rows.addAll(G1Collector.tasks(this::indexBytes));
         return rows;
     }
 
@@ -134,9 +142,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
 
     /// A member of an ordinary cluster does without the threads of a copy.
     private long startCopy() {
-        if (!member.copy.hasSource()) {
-            return TICK;
-        }
+
         tasks.start(member.copy.tasks());
         return NEVER;
     }
@@ -201,9 +207,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
     }
 
     private long indexBytes() {
-        try (StoreView store = member.replica.store()) {
-            return store.usage().indexBytes();
-        }
+        return member.replica.view().store().usage().indexBytes();
     }
 
     private String status() {

@@ -47,7 +47,8 @@ public final class Tasks implements CopyClock, AutoCloseable {
         void run() {
             isWoken.set(false);
             try {
-                runAfter(isClosed ? Task.NEVER : task.run().getAsLong());
+                long pauseMillis = isClosed ? Task.NEVER : task.run().getAsLong();
+                runAfter(pauseMillis == task.periodMillis() ? aligned(pauseMillis, now()) : pauseMillis);
                 failure.forget();
                 backoffMillis.reset();
             } catch (RuntimeException | Error e) {
@@ -63,6 +64,14 @@ public final class Tasks implements CopyClock, AutoCloseable {
             }
             next = millis == Task.NEVER ? null : thread.schedule(this::run, millis, TimeUnit.MILLISECONDS);
         }
+    }
+
+    /// Shortens a regular pause by up to a quarter, towards a multiple of its length on the clock. After a few runs, tasks share their wake-ups.
+    static long aligned(long periodMillis, long nowMillis) {
+        if (periodMillis == 0 || periodMillis == Task.NEVER) {
+            return periodMillis;
+        }
+        return periodMillis - Math.min(Math.floorMod(nowMillis, periodMillis), periodMillis / 4);
     }
 
     private ScheduledThreadPoolExecutor thread(String name) {

@@ -92,7 +92,7 @@ final class AccessTest extends UsersServerTest {
     private Message message(String method) throws IOException {
         String served = method.replace("RangeStream", "Range");
         Message.Builder request = requests.services.jsonPaths().values().stream().filter(json -> json.grpcPath().equals(served)).findFirst()
-                .orElseThrow().request().newBuilderForType();
+                .orElseThrow().request().get().newBuilderForType();
         JsonFormat.parser().ignoringUnknownFields().merge(body(method), request);
         return request.build();
     }

@@ -63,7 +63,7 @@ final class AssertionsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"archive/Archiver | claim.register(); | dev.raftd.InvariantError",
-            "upkeep/TaskTable | private long startCopy() { | dev.raftd.InvariantError",
+            "upkeep/TaskTable | private void checkPeerPort() { | dev.raftd.InvariantError",
             "Raftd | void serve() { | IllegalStateException", "Raftd | void serve() { | StackOverflowError"})
     void theProcessExitsWithTheReason(String type, String place, String thrown, @TempDir Path dir) throws Exception {
         Mutant.Edit edit = new Mutant.Edit("raftd/src/main/java/dev/raftd/server/" + type + ".java", place,

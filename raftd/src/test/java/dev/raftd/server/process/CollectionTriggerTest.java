@@ -42,17 +42,6 @@ class CollectionTriggerTest {
     }
 
     @Test
-    void onlyASmallStoreIsCollectedAfterTheStart() {
-        List<Long> started = new ArrayList<>();
-        CollectionTrigger trigger = new CollectionTrigger(() -> oldMebibytes << 20, 1L << 30, () -> started.add(oldMebibytes));
-        for (long size : List.of(12L, 500L)) {
-            oldMebibytes = size;
-            trigger.collectIfSmall();
-        }
-        assertThat(started).containsExactly(12L);
-    }
-
-    @Test
     void onlyALargeHeapKeepsASmallerShareFree() {
         CollectionTrigger.FreeShare configured = new CollectionTrigger.FreeShare(25, 45);
         assertThat(configured.limitedFor(200L << 20)).isEqualTo(configured);

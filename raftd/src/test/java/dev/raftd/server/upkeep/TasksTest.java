@@ -93,4 +93,19 @@ final class TasksTest {
         assertThat(steps).hasValue(-1);
         assertThat(runs.availablePermits()).isZero();
     }
+
+    @Test
+    void tasksMeetOnTheClockWithoutALongerPause() {
+        for (long startMillis = -1_000; startMillis < 1_000; startMillis++) {
+            long nowMillis = startMillis;
+            for (int run = 0; run < 5; run++) {
+                nowMillis += 3;
+                long pauseMillis = Tasks.aligned(1_000, nowMillis);
+                assertThat(pauseMillis).isBetween(750L, 1_000L);
+                nowMillis += pauseMillis;
+            }
+            assertThat(nowMillis % 1_000).isZero();
+        }
+        assertThat(Tasks.aligned(Task.NEVER, 5)).isEqualTo(Task.NEVER);
+    }
 }
