@@ -1,6 +1,7 @@
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -18,6 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
@@ -145,7 +147,7 @@ final class Assemble {
         var jars = new TreeMap<String, Path>();
         jars.put(name + ".jar", jar);
         for (var file : classPath(jar)) {
-            jars.put(file, file.startsWith(name + "-") ? target.resolve(file) : recompiled(target.resolve("lib").resolve(file)));
+            jars.put(file, file.startsWith(name + "-") ? target.resolve(file) : unsigned(recompiled(target.resolve("lib").resolve(file))));
         }
         return new Program(name, jars, name + "-" + hash(jars) + ".aot");
     }
@@ -164,6 +166,42 @@ final class Assemble {
             compile(sources, work, result);
         }
         return result;
+    }
+
+    /// Copies a signed library without its signature. Each start reads the manifests of all jars, and a signed one lists every class. The
+    /// JVM would also verify the signature before it loads the first class, although nothing checks who has signed.
+    private Path unsigned(Path jar) throws IOException {
+        try (var source = new JarFile(jar.toFile(), false)) {
+            if (source.stream().noneMatch(entry -> entry.getName().endsWith(".SF"))) {
+                return jar;
+            }
+            var name = jar.getFileName().toString();
+            var work = Files.createDirectories(top.resolve("target/unsigned").resolve(hash(new TreeMap<>(Map.of(name, jar)))));
+            var result = work.resolve(name);
+            if (!Files.exists(result)) {
+                var unfinished = Files.copy(jar, work.resolve("unfinished.jar"), StandardCopyOption.REPLACE_EXISTING);
+                removeSignature(unfinished, source.getManifest());
+                Files.move(unfinished, result, StandardCopyOption.ATOMIC_MOVE);
+            }
+            return result;
+        }
+    }
+
+    private static void removeSignature(Path jar, Manifest manifest) throws IOException {
+        try (var files = FileSystems.newFileSystem(jar)) {
+            for (var file : list(files.getPath("META-INF"))) {
+                if (file.toString().matches(".*\\.(SF|DSA|RSA|EC)")) {
+                    Files.delete(file);
+                }
+            }
+            var path = files.getPath(JarFile.MANIFEST_NAME);
+            var modified = Files.getLastModifiedTime(path);
+            manifest.getEntries().clear();
+            try (var out = Files.newOutputStream(path)) {
+                manifest.write(out);
+            }
+            Files.setLastModifiedTime(path, modified);
+        }
     }
 
     private static void compile(Path sources, Path work, Path result) throws IOException {

@@ -1,10 +1,12 @@
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -40,6 +42,11 @@ final class Training implements AutoCloseable {
             bench get --grpc --clients 32 --warmup 1ms --duration 2s
             bench put --grpc --clients 64 --warmup 1ms --duration 4s
             """;
+    /// The JVM's defaults, because the cache has profiles only for the methods that the training has optimized.
+    private static final String EAGER = " -XX:Tier4CompileThreshold=15000"
+            + " -XX:Tier4BackEdgeThreshold=40000 -XX:Tier2InvokeNotifyFreqLog=11 -XX:Tier2BackedgeNotifyFreqLog=14";
+    /// Clients, rounds and keys of the load that resembles Kubernetes.
+    private static final String TYPICAL = "32 4 25";
     /// The programs that only take part leave the processor to the trained ones. The runtime's own class archive needs full headers.
     private static final String UNTRAINED = "-XX:TieredStopAtLevel=1 -XX:-BytecodeVerificationRemote -XX:-UseCompactObjectHeaders";
 
@@ -58,7 +65,7 @@ final class Training implements AutoCloseable {
     void run() throws IOException, InterruptedException {
         List<String> urls = freeUrls(6);
         String member = "start --peers 1=%s,2=%s,3=%s --listen-client ".formatted(urls.get(3), urls.get(4), urls.get(5));
-        Run raftd = start("raftd", trained("raftd"), member + urls.get(0) + " --id 1");
+        Run raftd = start("raftd", trained("raftd") + EAGER, member + urls.get(0) + " --id 1");
         Run second = start("raftd", UNTRAINED, member + urls.get(1) + " --id 2");
         Run third = start("raftd", UNTRAINED, member + urls.get(2) + " --id 3");
         Run raftctl = start("raftctl", trained("raftctl"), "-e " + String.join(",", urls.subList(0, 3)));
@@ -70,6 +77,7 @@ final class Training implements AutoCloseable {
         awaitOutput(raftctl, "(?m)^raftctl [0-9]");
         type(load, LOAD);
         finish(load, "raftd");
+        finish(typicalCalls(urls.get(0)), "raftd");
         // Writing a cache takes one processor, so both are written together, and after the load.
         System.out.println("Writing the caches");
         List.of(raftd, second, third).forEach(run -> run.process.destroy());
@@ -89,12 +97,24 @@ final class Training implements AutoCloseable {
     private Run start(String program, String javaOptions, String arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(bin.resolve(program).toString()));
         command.addAll(List.of(arguments.split(" ")));
+        return start(command, Map.of(program.toUpperCase(Locale.ROOT) + "_JAVA_OPTS", javaOptions));
+    }
+
+    /// Transactions and watches, which `raftctl bench` does not send.
+    private Run typicalCalls(String url) throws IOException {
+        List<String> command = new ArrayList<>(List.of(bin.resolveSibling("runtime/bin/java").toString(), "-XX:TieredStopAtLevel=1", "-cp",
+                bin.resolveSibling("lib/raftd.jar").toString()));
+        command.addAll(List.of(("dev.raftd.server.TypicalCalls " + URI.create(url).getPort() + " " + TYPICAL).split(" ")));
+        return start(command, Map.of());
+    }
+
+    private Run start(List<String> command, Map<String, String> variables) throws IOException {
         Path log = work.resolve(processes.size() + ".log");
         ProcessBuilder builder = new ProcessBuilder(command).directory(work.toFile()).redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         // the builder's variables may name the data, a user or certificates of another cluster
         builder.environment().keySet().removeIf(name -> name.matches("(RAFTD|RAFTCTL|ETCDCTL)_.*"));
-        builder.environment().put(program.toUpperCase(Locale.ROOT) + "_JAVA_OPTS", javaOptions);
+        builder.environment().putAll(variables);
         processes.add(builder.start());
         return new Run(processes.getLast(), log);
     }
