@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import dev.raftd.server.etcd.EtcdApi;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
@@ -67,6 +68,10 @@ final class Client implements AutoCloseable {
 
     private <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method) {
         return channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS));
+    }
+
+    void connect() throws InterruptedException {
+        Wait.until("the connection", () -> channel.getState(true) == ConnectivityState.READY);
     }
 
     EtcdApi.StatusResponse status() {

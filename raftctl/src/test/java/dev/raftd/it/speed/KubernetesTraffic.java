@@ -3,11 +3,8 @@ package dev.raftd.it.speed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.raftd.server.etcd.EtcdApi.Compare;
 import dev.raftd.server.etcd.EtcdApi.RangeRequest;
 import dev.raftd.server.etcd.EtcdApi.RangeResponse;
-import dev.raftd.server.etcd.EtcdApi.RequestOp;
-import dev.raftd.server.etcd.EtcdApi.TxnRequest;
 import dev.raftd.server.etcd.EtcdApi.WatchCreateRequest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 final class KubernetesTraffic {
     private static final int OBJECTS = Integer.getInteger("speed.objects", 100_000);
     private static final int UPDATES_PER_ROUND = OBJECTS / 10;
+    private static final int FIRST_CREATES = OBJECTS / 5;
     private static final int IN_FLIGHT = 64;
     private static final int PAGE = 500;
     private static final int EVENT_SECONDS_MAX = 60;
@@ -57,6 +55,15 @@ final class KubernetesTraffic {
                 }
             }
         }
+        for (int round = 0; round < Figure.ROUNDS; round++) {
+            for (Program program : Program.chosen()) {
+                try (Servers servers = Servers.start(program, 1, Servers.Limits.DEFAULT, dir)) {
+                    servers.startSecondClient();
+                    report.gain("Kubernetes: guarded creates per second on a new member", program,
+                            Calls.times(FIRST_CREATES, IN_FLIGHT, new KubernetesTraffic(servers)::write));
+                }
+            }
+        }
     }
 
     /// Creates the round's share of the objects.
@@ -70,13 +77,7 @@ final class KubernetesTraffic {
     }
 
     private CompletableFuture<Void> write(int pod) {
-        TxnRequest.Builder txn = TxnRequest.newBuilder()
-                .addCompare(Compare.newBuilder().setKey(Pods.key(pod)).setTarget(Compare.CompareTarget.MOD).setModRevision(revisions[pod]))
-                .addSuccess(RequestOp.newBuilder().setRequestPut(PODS.put(pod)));
-        if (revisions[pod] != 0) {
-            txn.addFailure(RequestOp.newBuilder().setRequestRange(Pods.get(pod)));
-        }
-        return client.start(Client.TXN, txn.build()).thenAccept(response -> {
+        return client.start(Client.TXN, PODS.putIfUnchanged(pod, revisions[pod])).thenAccept(response -> {
             assertThat(response.getSucceeded()).isTrue();
             revisions[pod] = response.getHeader().getRevision();
         });

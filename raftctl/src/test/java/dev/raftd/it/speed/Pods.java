@@ -1,8 +1,11 @@
 package dev.raftd.it.speed;
 
 import com.google.protobuf.ByteString;
+import dev.raftd.server.etcd.EtcdApi.Compare;
 import dev.raftd.server.etcd.EtcdApi.PutRequest;
 import dev.raftd.server.etcd.EtcdApi.RangeRequest;
+import dev.raftd.server.etcd.EtcdApi.RequestOp;
+import dev.raftd.server.etcd.EtcdApi.TxnRequest;
 import java.util.Random;
 
 /// Numbered objects with keys like those of Kubernetes, such as `/registry/pods/ns-017/pod-00001234`, and values that do not compress.
@@ -39,5 +42,16 @@ final class Pods {
 
     static RangeRequest get(int pod) {
         return RangeRequest.newBuilder().setKey(key(pod)).build();
+    }
+
+    /// @param revision of the pod's last change, 0 to create it
+    TxnRequest putIfUnchanged(int pod, long revision) {
+        TxnRequest.Builder txn = TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder().setKey(key(pod)).setTarget(Compare.CompareTarget.MOD).setModRevision(revision))
+                .addSuccess(RequestOp.newBuilder().setRequestPut(put(pod)));
+        if (revision != 0) {
+            txn.addFailure(RequestOp.newBuilder().setRequestRange(get(pod)));
+        }
+        return txn.build();
     }
 }

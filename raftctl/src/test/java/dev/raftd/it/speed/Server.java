@@ -1,12 +1,14 @@
 package dev.raftd.it.speed;
 
 import dev.raftd.it.Dist;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.assertj.core.api.Assertions;
 
 /// The process of one member, and the resources that it uses.
 final class Server implements AutoCloseable {
@@ -32,6 +34,10 @@ final class Server implements AutoCloseable {
 
     void restart() throws IOException {
         process = builder.start();
+    }
+
+    String log() {
+        return Assertions.contentOf(new File(data + ".log"));
     }
 
     double cpuSeconds() {

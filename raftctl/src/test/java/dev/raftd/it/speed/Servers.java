@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster of one program on this machine. Apart from the [Limits], its members have their default options.
@@ -34,13 +35,23 @@ final class Servers implements AutoCloseable {
 
     /// Starts a new cluster, and returns once it has served a put.
     static Servers start(Program program, int count, Limits limits, Path parent) throws IOException, InterruptedException {
+        return start(program, count, limits, parent, first -> first.client.call(Client.PUT, H2load.PUT).hasHeader());
+    }
+
+    /// Starts a new cluster, and returns once its first member has logged that it is ready. Sends no request.
+    static Servers startUnused(Program program, int count, Path parent) throws IOException, InterruptedException {
+        return start(program, count, Limits.DEFAULT, parent, first -> first.log().contains("ready to serve client requests"));
+    }
+
+    private static Servers start(Program program, int count, Limits limits, Path parent, Predicate<Server> isUp)
+            throws IOException, InterruptedException {
         Servers servers = new Servers(program, Files.createTempDirectory(parent, program.name()), limits);
         Dist.freePorts(count).forEach(port -> servers.peerUrls.add(url(port)));
         try {
             for (int i = 0; i < count; i++) {
                 servers.startMember(program.isRaftd() ? List.of("--peers", servers.peers()) : List.of());
             }
-            Wait.until("the first put", () -> servers.members.getFirst().client.call(Client.PUT, H2load.PUT).hasHeader());
+            Wait.until("the first member", () -> isUp.test(servers.members.getFirst()));
             return servers;
         } catch (IOException | InterruptedException | AssertionError e) {
             servers.close();
@@ -78,9 +89,7 @@ final class Servers implements AutoCloseable {
         List<String> command = new ArrayList<>(program.isRaftd()
                 ? List.of(program.daemon(), "start", "--id", name, "--listen-client", url(port))
                 : List.of(program.daemon(), "--name", name, "--listen-client-urls", url(port), "--advertise-client-urls", url(port),
-                        "--listen-peer-urls", peerUrl, "--initial-advertise-peer-urls", peerUrl, "--initial-cluster", peers(),
-                        "--log-level",
-                        "error"));
+                        "--listen-peer-urls", peerUrl, "--initial-advertise-peer-urls", peerUrl, "--initial-cluster", peers()));
         command.addAll(List.of("--data-dir", data.toString()));
         command.addAll(options);
         if (limits.quotaBytes > 0) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///     mvn verify -Dit.test=SpeedAgainstEtcd -Dspeed.parts=speed,store
 final class SpeedAgainstEtcd {
     /// The parts that the name `speed` stands for.
-    private static final List<String> SPEED = List.of("rates", "start", "idle", "kubernetes");
+    private static final List<String> SPEED = List.of("rates", "start", "first", "idle", "memory", "kubernetes");
     private static final List<String> PARTS = List.of(System.getProperty("speed.parts", "speed,store,fairness,failover").split(",", -1));
 
     @Test
@@ -25,7 +25,8 @@ final class SpeedAgainstEtcd {
     void measure(@TempDir Path dir) throws Exception {
         assertThat(PARTS).as("speed.parts")
                 .allSatisfy(
-                        part -> assertThat(part).isIn("speed", "store", "fairness", "failover", "rates", "start", "idle", "kubernetes"));
+                        part -> assertThat(part).isIn("speed", "store", "fairness", "failover", "rates", "start", "first", "idle", "memory",
+                                "kubernetes"));
         Program.checkChosen();
         List<String> parts = PARTS.contains("speed") ? SPEED : PARTS;
         if (!Collections.disjoint(parts, SPEED)) {
@@ -49,8 +50,14 @@ final class SpeedAgainstEtcd {
         if (parts.contains("start")) {
             ColdStart.compare(dir, report);
         }
+        if (parts.contains("first")) {
+            FirstRequests.compare(dir, report);
+        }
         if (parts.contains("idle")) {
             IdleCost.compare(dir, report);
+        }
+        if (parts.contains("memory")) {
+            MemoryAfterLoad.compare(dir, report);
         }
         if (parts.contains("kubernetes")) {
             KubernetesTraffic.compare(dir, report);
