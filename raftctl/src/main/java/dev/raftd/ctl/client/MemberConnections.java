@@ -129,10 +129,11 @@ public final class MemberConnections implements AutoCloseable {
         network = parent == null ? new ClockedNetwork(clock) : parent.network;
     }
 
-    /// Lets Jackson initialize its classes. That takes as long as parsing the command line, so a second processor can do it meanwhile.
+    /// Lets Jackson and OkHttp initialize their classes, which a second processor can do while picocli parses the command line.
     public static void initializeLibraries() {
         try {
             ApiJson.lenient().readValue("null", GetResponse.class);
+            var _ = new OkHttpClient.Builder();
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e);
         }

@@ -142,7 +142,8 @@ public final class CommandTree implements CommandRunner {
             return isPlain ? Set.of() : COMMANDS.keySet();
         }
         String name = CommandAliases.ALIASES.getOrDefault(words.get(index), words.get(index));
-        return COMMANDS.containsKey(name) && !name.equals("help") ? Set.of(name) : COMMANDS.keySet();
+        boolean isHelp = name.equals("help") || !Collections.disjoint(words.subList(0, index), Set.of("-h", "--help"));
+        return COMMANDS.containsKey(name) && !isHelp ? Set.of(name) : COMMANDS.keySet();
     }
 
     /// Whether the line runs one command that reads JSON from a member, as most do.

@@ -94,7 +94,13 @@ final class RootCommand implements Callable<Integer> {
     /// Parses comma-separated endpoints.
     static final class EndpointsConverter implements ITypeConverter<EndpointsConverter.Endpoints> {
         /// Still text, because the scheme depends on the TLS options.
-        record Endpoints(String text) {}
+        record Endpoints(String text) {
+            /// picocli calls it, and a record's own version would generate code first.
+            @Override
+            public String toString() {
+                return text;
+            }
+        }
 
         @Override
         public Endpoints convert(String text) {

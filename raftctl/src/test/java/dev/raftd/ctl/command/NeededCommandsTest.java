@@ -19,7 +19,7 @@ final class NeededCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--help", "-Vh", "help get", "? get", "gte key", "--unknown value get"})
+    @ValueSource(strings = {"--help", "-Vh", "-h get", "help get", "? get", "gte key", "--unknown value get"})
     void helpAndMistakesNeedAllCommands(String line) {
         assertThat(CommandTree.needed(List.of(line.split(" ")))).contains("get", "put", "help");
     }
