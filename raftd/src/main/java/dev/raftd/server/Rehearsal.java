@@ -52,10 +52,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.LoggerFactory;
 
-/// Sends the [TypicalCalls] to a temporary member in the heap before the real one opens its client port. The JVM initializes classes and links
-/// code at their first use, which would otherwise delay the first requests by more than 100 ms.
+/// Sends the [TypicalCalls] to a temporary member in the heap before the real one opens its client port. The JVM initializes classes and
+/// links code at their first use, which would otherwise delay the first requests by more than 100 ms.
 ///
-/// The temporary member shares no data, setting, metric or log line with the real one. Confined to one thread.
+/// The temporary member shares no data, setting or metric with the real one. Confined to one thread.
 @NullMarked
 final class Rehearsal implements Runnable {
     private static final long ID = 1;
@@ -81,7 +81,7 @@ final class Rehearsal implements Runnable {
         } catch (Exception e) {
             Uncaught.haltIfBroken(e);
             LoggerFactory.getLogger(Rehearsal.class)
-                    .warn("the first requests will be slow, because their rehearsal on the loopback interface failed: {}", e.toString());
+                    .info("the first requests will be slow, because their rehearsal on the loopback interface failed: {}", e.toString());
         }
     }
 

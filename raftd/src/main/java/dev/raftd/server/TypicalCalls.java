@@ -28,7 +28,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class TypicalCalls {
     private static final String KV = "/etcdserverpb.KV/";
-    private static final int TIMEOUT_MILLIS = 30_000;
+    private static final String WATCH = "/etcdserverpb.Watch/Watch";
+    private static final int TIMEOUT_MILLIS = 10_000;
     /// The store keeps the first value in the heap, and the second on disk.
     private static final ByteString SMALL = ByteString.copyFrom(new byte[64]);
     private static final ByteString LARGE = ByteString.copyFrom(new byte[1_024]);
@@ -59,14 +60,16 @@ final class TypicalCalls {
         }
     }
 
-    /// Each round creates, updates and reads the keys under a watch, and then lists and deletes them.
+    /// Each round creates, updates and reads the keys under watches, and then lists and deletes them.
     void run(int rounds, int keys) throws IOException {
         ByteString from = ByteString.copyFromUtf8(name + "/");
         ByteString end = ByteString.copyFromUtf8(name + "0");
         WatchRequest watch = WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder().setKey(from).setRangeEnd(end).setPrevKv(true)).build();
         for (int round = 0; round < rounds; round++) {
-            try (Closeable _ = calls.open("/etcdserverpb.Watch/Watch", watch)) {
+            try (Closeable _ = calls.open(WATCH, watch);
+                    Closeable _ = calls.open(WATCH,
+                            WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder().setKey(from)).build())) {
                 calls.call(KV + "Put", PutRequest.newBuilder().setKey(from).setValue(SMALL).build());
                 calls.call(KV + "Range", RangeRequest.newBuilder().setKey(from).build());
                 putIfUnchanged(from, 0);

@@ -3,6 +3,7 @@ package dev.raftd.server.etcd;
 import dev.raftd.server.gate.Gate;
 import dev.raftd.server.grpc.GrpcRoute;
 import dev.raftd.server.grpc.JsonMethod;
+import dev.raftd.server.http.ClientServer;
 import dev.raftd.server.http.Route;
 import dev.raftd.server.kv.StoreView;
 import java.time.Duration;
@@ -16,7 +17,7 @@ import java.util.function.LongUnaryOperator;
 /// All services of etcd's API, for the client port. Immutable.
 public final class EtcdServices {
     /// The required interval between calls to [#tick].
-    public static final Duration TICK = Duration.ofMillis(100);
+    public static final Duration TICK = Duration.ofMillis(ClientServer.TICK_MILLIS);
     private static final int SETTLE_TICKS = 50;
 
     private final Map<String, GrpcRoute> methods = new HashMap<>();

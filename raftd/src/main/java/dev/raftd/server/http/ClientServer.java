@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// The client port. Thread-safe; binding, [#drain] and [#close] block.
 public final class ClientServer implements ForwardedConnections, AutoCloseable {
     private static final long QUIET_NANOS = 300_000_000;
-    private static final int TICK_MILLIS = 100;
+    public static final int TICK_MILLIS = 100;
     private static final Duration LIMIT_ALARM = Duration.ofSeconds(10);
 
     /// Serves the connections that start with the preface of HTTP/2.
@@ -89,7 +89,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         return routes;
     }
 
-    /// Runs a task on an event loop every 100 ms, which shares the wake-up for this port's own timers. The task must not block.
+    /// Runs a task on an event loop every [#TICK_MILLIS], which shares the wake-up for this port's own timers. The task must not block.
     public void onTick(Runnable task) {
         tickTask = Uncaught.reporting(task);
     }

@@ -3,9 +3,8 @@ package dev.raftd.server.inspect;
 import dev.raftd.api.Evidence;
 import dev.raftd.server.memory.MemoryPlan;
 import java.io.File;
-import java.io.FileInputStream;
+import java.io.FileReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
@@ -135,8 +134,8 @@ public final class ProcessStalls {
 
     /// Reads a kernel pseudo-file, which involves no disk I/O.
     private static String text(File file) {
-        try (InputStream in = new FileInputStream(file)) {
-            return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+        try (FileReader reader = new FileReader(file, StandardCharsets.ISO_8859_1)) {
+            return reader.readAllAsString();
         } catch (IOException e) {
             return "";
         }

@@ -21,6 +21,8 @@ public final class G1Collector implements IdleHeap.Collector {
     private final HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     private final ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
     private final List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
+    private final FreeShare configured = new FreeShare(Integer.parseInt(option(FREE_MIN_OPTION)),
+            Integer.parseInt(option(FREE_MAX_OPTION)));
     private final MemoryPoolMXBean old;
     private final LongSupplier indexBytes;
     @SuppressWarnings("unused") // keeps the compiler from removing the allocation
@@ -39,7 +41,7 @@ public final class G1Collector implements IdleHeap.Collector {
     }
 
     private List<Task> rows() {
-        FreeShare configured = new FreeShare(Integer.parseInt(option(FREE_MIN_OPTION)), Integer.parseInt(option(FREE_MAX_OPTION)));
+
         Runnable trigger = new CollectionTrigger(this::oldBytes, Runtime.getRuntime().maxMemory(),
                 () -> collect(configured.limitedFor(oldBytes())));
         return List.of(Task.of("the heap check", "heap", 0, CollectionTrigger.PERIOD_MILLIS, trigger),
@@ -62,11 +64,18 @@ public final class G1Collector implements IdleHeap.Collector {
 
     @Override
     public void collect(FreeShare free) {
+        keepFree(free);
+        System.gc();
+        // for the collections that G1 starts itself
+        keepFree(configured.limitedFor(oldBytes()));
+    }
+
+    private void keepFree(FreeShare free) {
         // the JVM rejects a maximum below the current minimum
         jvm.setVMOption(FREE_MIN_OPTION, "0");
         jvm.setVMOption(FREE_MAX_OPTION, Integer.toString(free.maxPercent()));
         jvm.setVMOption(FREE_MIN_OPTION, Integer.toString(free.minPercent()));
-        System.gc();
+
     }
 
     /// Fills the young generation, because Java has no call for such a collection.

@@ -10,6 +10,8 @@ final class IdleHeap {
     /// A few hundred requests allocate this much.
     private static final long QUIET_BYTES_PER_SECOND = 4L << 20;
     private static final int QUIET_SECONDS = 15;
+    /// A shorter burst, such as a periodic listing, does without the full young generation.
+    private static final int BUSY_SECONDS = 3;
     /// A collection reads all live data, so it must promise this size, and 1/GAIN_DIVISOR of the heap.
     private static final long GAIN_BYTES = 8L << 20;
     private static final int GAIN_DIVISOR = 8;
@@ -39,6 +41,7 @@ final class IdleHeap {
     private Sizes afterShrinking = new Sizes(0, 0, 0, 0);
     private long allocatedBytes;
     private long quietSeconds;
+    private long busySeconds;
     private boolean isShrunk;
 
     IdleHeap(Collector collector) {
@@ -48,9 +51,11 @@ final class IdleHeap {
     /// Must be called once a second.
     void check() {
         Sizes now = collector.sizes();
-        quietSeconds = now.allocatedBytes - allocatedBytes > QUIET_BYTES_PER_SECOND ? 0 : quietSeconds + 1;
+        boolean isBusy = now.allocatedBytes - allocatedBytes > QUIET_BYTES_PER_SECOND;
+        quietSeconds = isBusy ? 0 : quietSeconds + 1;
+        busySeconds = isBusy ? busySeconds + 1 : 0;
         allocatedBytes = now.allocatedBytes;
-        if (quietSeconds == 0 && isShrunk) {
+        if (busySeconds >= BUSY_SECONDS && isShrunk) {
             isShrunk = false;
             if (now.heapBytes - now.oldBytes < YOUNG_BYTES) {
                 collector.collect(new FreeShare(FreeShare.percent(YOUNG_BYTES, now.oldBytes), 100));

@@ -1,6 +1,7 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.raft.RawNode;
+import dev.raftd.raft.StepResult;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.server.membership.MemberView;
 import java.util.concurrent.Executor;
@@ -64,9 +65,8 @@ final class LeaderMonitor implements LeaderFailover.Host {
                 || !view.conf().voters().stream().allMatch(id -> id == self || (Long.compareUnsigned(self, id) < 0 && isConnected(id)))) {
             return false;
         }
-        isFounding = false;
-        raft.campaign();
-        return true;
+        isFounding = raft.campaign() instanceof StepResult.Refused;
+        return !isFounding;
     }
 
     private boolean isConnected(long peer) {

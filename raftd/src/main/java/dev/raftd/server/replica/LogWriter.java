@@ -588,6 +588,10 @@ final class LogWriter {
         }
     }
 
+    boolean isPreallocating() {
+        return preparing.get();
+    }
+
     /// Creates the space reserve first, then the spare segments; entries could not use the reserved space anyway.
     private void preallocate() {
         boolean needsReserve = log.needsReserve();

@@ -518,6 +518,11 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         return now.leader() != 0 && me != null && config.clientUrls().equals(me.clientUrls()) && !me.plannedRole().willBePromoted();
     }
 
+    /// Whether the reserve or a spare segment is being written.
+    public boolean isPreallocating() {
+        return writer.isPreallocating();
+    }
+
     public long leader() {
         return processor.view().leader();
     }

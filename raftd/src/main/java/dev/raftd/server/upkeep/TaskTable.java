@@ -56,6 +56,8 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
     private static final long SECOND = 1_000;
 
     private static final long READY_CHECK_MILLIS = 20;
+    /// A new member fills its reserve and a spare segment at full speed, and the sync of a write would wait behind them.
+    private static final Duration PREALLOCATION_WAIT = Duration.ofMillis(500);
     private static final Duration NOTICE_TIMEOUT = Duration.ofMillis(300);
     /// A target that does not answer must not keep the member from stopping.
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
@@ -230,7 +232,8 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
     private long reportReady(long startNanos) {
         long timeoutNanos = config.process().readyTimeout().toNanos();
         boolean timedOut = timeoutNanos > 0 && System.nanoTime() - startNanos > timeoutNanos;
-        if (!member.replica.isReady() && !timedOut) {
+        boolean isDiskBusy = member.replica.isPreallocating() && System.nanoTime() - startNanos < PREALLOCATION_WAIT.toNanos();
+        if ((!member.replica.isReady() || isDiskBusy) && !timedOut) {
             return READY_CHECK_MILLIS;
         }
         if (!member.replica.isReady()) {

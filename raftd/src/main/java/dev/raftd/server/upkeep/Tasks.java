@@ -66,7 +66,7 @@ public final class Tasks implements CopyClock, AutoCloseable {
         }
     }
 
-    /// Shortens a regular pause by up to a quarter, towards a multiple of its length on the clock. After a few runs, tasks share their wake-ups.
+    /// Shortens a regular pause by up to a quarter, towards a multiple of its length on the clock. Tasks then soon share wake-ups.
     static long aligned(long periodMillis, long nowMillis) {
         if (periodMillis == 0 || periodMillis == Task.NEVER) {
             return periodMillis;

@@ -65,6 +65,15 @@ final class IdleHeapTest implements IdleHeap.Collector {
     }
 
     @Test
+    void aPeriodicListingCausesNoCollection() {
+        pass(20, 1);
+        collections = 0;
+        pass(2, 100);
+        pass(30, 1);
+        assertThat(collections).isZero();
+    }
+
+    @Test
     void burstsDoNotMakeALargeStoreCollectAgain() {
         live = 2_000;
         heap = 3_000;

@@ -2,6 +2,7 @@ package dev.raftd.server.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.Evidence;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -38,5 +39,23 @@ final class LeaderTimeoutTest {
         assertThat(cluster.replica(follower).requests().expectsLeader()).isTrue();
         cluster.tick(2);
         assertThat(cluster.replica(follower).requests().expectsLeader()).isFalse();
+    }
+
+    @Test
+    void theFirstFounderLeadsAsSoonAsAllAreConnected() {
+        TestCluster cluster = new TestCluster(1);
+        cluster.found(3);
+        List<Long> ids = List.of(3L, 2L, 1L);
+        ids.forEach(id -> cluster.replica(id).advanceElectionTicks());
+        cluster.links = ids.stream().map(id -> new Evidence.Link(id, TestCluster.peerUrl(id), true, 0, 0, "", "", 0, 100, -1, 1,
+                Evidence.PacketLoss.NONE, null, null, null, 0)).toList();
+        ids.forEach(cluster.replica(2)::streamOpened);
+        cluster.replica(1).streamOpened(2);
+        cluster.settle();
+        assertThat(ids).allMatch(id -> cluster.replica(id).leader() == 0);
+
+        cluster.replica(1).streamOpened(3);
+        cluster.settle();
+        assertThat(ids).allMatch(id -> cluster.replica(id).leader() == 1);
     }
 }

@@ -177,13 +177,17 @@ final class TestCluster {
 
     /// Starts members 1 to `count` and waits for a leader.
     void bootstrap(int count) {
+        found(count);
+        leader();
+    }
+
+    void found(int count) {
         for (long id = 1; id <= count; id++) {
             founders.put(id, peerUrl(id));
         }
         for (long id = 1; id <= count; id++) {
             start(id);
         }
-        leader();
     }
 
     static String peerUrl(long id) {
