@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 
 /// The first requests of a member that has just reported that it is ready, and the same requests later.
 final class FirstRequests {
+    private static final int MEMBERS = Integer.getInteger("speed.firstMembers", 1);
     private static final int WARMUP_CALLS = 2_000;
-    private static final int WARM_CALLS = 200;
+    private static final int WARM_CALLS = 100;
     private static final Pods PODS = new Pods(2 << 10);
 
     enum Call {
@@ -41,32 +42,41 @@ final class FirstRequests {
 
     static void compare(Path dir, Report report) throws IOException, InterruptedException {
         // the warm calls come first, because they warm up this client, too
-        for (Program program : Program.chosen()) {
-            measure(program, "warm", WARMUP_CALLS, WARM_CALLS, dir, report);
+        try (Clusters clusters = Clusters.start(MEMBERS, dir)) {
+            for (Servers servers : clusters.all) {
+                send(servers, 0, WARMUP_CALLS);
+            }
+            for (int round = 0; round < Figure.ROUNDS; round++) {
+                for (Servers servers : clusters.all) {
+                    add("warm", servers.program, send(servers, WARMUP_CALLS + round * WARM_CALLS, WARM_CALLS), report);
+                }
+            }
         }
         for (int round = 0; round < Figure.ROUNDS; round++) {
             for (Program program : Program.chosen()) {
-                measure(program, "first", 0, 1, dir, report);
+                try (Servers servers = Servers.startUnused(program, MEMBERS, dir)) {
+                    add("first", program, send(servers, 0, 1), report);
+                }
             }
         }
     }
 
-    private static void measure(Program program, String title, int skipped, int timed, Path dir, Report report)
-            throws IOException, InterruptedException {
+    private static Map<Call, Latencies> send(Servers servers, int firstPod, int pods) throws InterruptedException {
         Map<Call, Latencies> latencies = new EnumMap<>(Call.class);
-        try (Servers servers = Servers.startUnused(program, Integer.getInteger("speed.firstMembers", 1), dir)) {
-            Client client = servers.members.getFirst().client;
-            client.connect();
-            for (int pod = 0; pod < skipped + timed; pod++) {
-                for (Call call : Call.values()) {
-                    long startNanos = System.nanoTime();
-                    call.send(client, pod);
-                    if (pod >= skipped) {
-                        latencies.computeIfAbsent(call, _ -> new Latencies()).addSince(startNanos);
-                    }
-                }
+        Client client = servers.members.getFirst().client;
+        client.connect();
+        for (int pod = firstPod; pod < firstPod + pods; pod++) {
+            for (Call call : Call.values()) {
+                Latencies ofCall = latencies.computeIfAbsent(call, _ -> new Latencies());
+                long startNanos = System.nanoTime();
+                call.send(client, pod);
+                ofCall.addSince(startNanos);
             }
         }
+        return latencies;
+    }
+
+    private static void add(String title, Program program, Map<Call, Latencies> latencies, Report report) throws IOException {
         for (Call call : Call.values()) {
             report.cost(title + " " + call.name().toLowerCase(Locale.ROOT) + ", ms", program, latencies.get(call).medianMillis());
         }
