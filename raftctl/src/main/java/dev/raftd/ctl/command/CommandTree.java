@@ -1,12 +1,12 @@
 package dev.raftd.ctl.command;
 
-import java.util.Collections;
 import dev.raftd.ctl.dev.DevFaults;
 import dev.raftd.ctl.shell.ShellState;
 import dev.raftd.ctl.shell.CommandRunner;
 import dev.raftd.text.TextInput;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -157,7 +157,6 @@ public final class CommandTree implements CommandRunner {
         RootCommand root = new RootCommand(session, following);
         Invocation invocation = root.invocation();
         CommandLine line = new CommandLine(root);
-
         COMMANDS.forEach((name, command) -> {
             if (needed.contains(name)) {
                 add(line, name, command.apply(invocation), CommandAliases.aliases(name, named));

@@ -1,6 +1,7 @@
 package dev.raftd.it.speed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.raftd.it.Dist;
 import java.io.InputStream;
@@ -27,6 +28,21 @@ final class FirstRequestsIT {
     void theFirstRequestsInitializeAlmostNoClass() throws Exception {
         assertThat(initializedByFirstRequests(false)).hasSizeGreaterThan(200);
         assertThat(initializedByFirstRequests(true)).hasSizeLessThan(30);
+    }
+
+    /// The loopback interface of a new network namespace is down.
+    @Test
+    void aMemberStartsIfItCannotRehearse() throws Exception {
+        assumeTrue(Dist.run("", List.of("unshare", "--net", "true")).status() == 0, "a network namespace needs the user root");
+        int port = Dist.freePorts(1).getFirst();
+        Path data = dir.resolve("data");
+        ProcessBuilder command = new ProcessBuilder("unshare", "--net");
+        command.command().addAll(Dist.command("raftd", "etcd", "--listen-peer-urls", "http://0.0.0.0:2380", "--listen-client-urls",
+                "http://0.0.0.0:" + port, "--advertise-client-urls", Servers.url(port), "--data-dir", data.toString()));
+        try (Server member = new Server(command, port, data)) {
+            Wait.until("the member", () -> member.log().contains("ready to serve client requests"));
+            assertThat(member.log()).contains("their rehearsal on the loopback interface failed");
+        }
     }
 
     private List<String> initializedByFirstRequests(boolean rehearses) throws Exception {

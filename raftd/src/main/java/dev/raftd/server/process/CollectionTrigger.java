@@ -57,5 +57,4 @@ public final class CollectionTrigger implements Runnable {
             liveBytes = oldBytes.getAsLong();
         }
     }
-
 }

@@ -41,7 +41,6 @@ public final class G1Collector implements IdleHeap.Collector {
     }
 
     private List<Task> rows() {
-
         Runnable trigger = new CollectionTrigger(this::oldBytes, Runtime.getRuntime().maxMemory(),
                 () -> collect(configured.limitedFor(oldBytes())));
         return List.of(Task.of("the heap check", "heap", 0, CollectionTrigger.PERIOD_MILLIS, trigger),
@@ -75,7 +74,6 @@ public final class G1Collector implements IdleHeap.Collector {
         jvm.setVMOption(FREE_MIN_OPTION, "0");
         jvm.setVMOption(FREE_MAX_OPTION, Integer.toString(free.maxPercent()));
         jvm.setVMOption(FREE_MIN_OPTION, Integer.toString(free.minPercent()));
-
     }
 
     /// Fills the young generation, because Java has no call for such a collection.

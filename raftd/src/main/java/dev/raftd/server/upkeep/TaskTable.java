@@ -3,6 +3,7 @@ package dev.raftd.server.upkeep;
 import static dev.raftd.server.task.Task.NEVER;
 import static java.util.stream.Collectors.joining;
 
+import com.sun.management.OperatingSystemMXBean;
 import dev.raftd.MemberIds;
 import dev.raftd.api.IncidentsResponse.Incident;
 import dev.raftd.quorum.MajorityConfig;
@@ -38,6 +39,7 @@ import dev.raftd.server.transport.PeerDialer;
 import dev.raftd.server.transport.ProcessNotice;
 import dev.raftd.why.CauseCode;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,10 +56,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
         FatalHandler fatal) implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TaskTable.class);
     private static final long SECOND = 1_000;
-
     private static final long READY_CHECK_MILLIS = 20;
-    /// A new member fills its reserve and a spare segment at full speed, and the sync of a write would wait behind them.
-    private static final Duration PREALLOCATION_WAIT = Duration.ofMillis(500);
     private static final Duration NOTICE_TIMEOUT = Duration.ofMillis(300);
     /// A target that does not answer must not keep the member from stopping.
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
@@ -75,7 +74,6 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
 
     public void start(PrometheusRegistry registry) {
         warnAboutTheMachine();
-
         SpaceSampler space = new SpaceSampler(member.replica, member.gate.space().tracker(), config.storage().size().raisesAlarm());
         space.exportTo(registry);
         tasks.start(rows(space));
@@ -125,8 +123,9 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
     /// Adds the tasks of a member that serves clients.
     public void startServing() {
         long startNanos = System.nanoTime();
+        StartWork work = new StartWork();
         tasks.start(List.of(Task.of("the report to systemd", TIMER, 0, SECOND, () -> ServiceManager.status(status())),
-                member.addresses.task(), new Task("the readiness check", TIMER, 0, () -> reportReady(startNanos))));
+                member.addresses.task(), new Task("the readiness check", TIMER, 0, () -> reportReady(startNanos, work))));
     }
 
     /// Archives the last entries, if the target accepts them in time. Call it while the member still leads.
@@ -144,7 +143,6 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
 
     /// A member of an ordinary cluster does without the threads of a copy.
     private long startCopy() {
-
         tasks.start(member.copy.tasks());
         return NEVER;
     }
@@ -226,14 +224,18 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
         return (view.isVoter(config.id()) ? "serving as a follower of " : "learning from ") + MemberIds.member(view.leader()) + alarms;
     }
 
+    private static long cpuMillis() {
+        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime() / 1_000_000;
+    }
+
     /// Logs once that this member can serve all requests. Programs that start members wait for this line.
     ///
     /// @param startNanos when the member began to serve clients
-    private long reportReady(long startNanos) {
+    private long reportReady(long startNanos, StartWork work) {
         long timeoutNanos = config.process().readyTimeout().toNanos();
         boolean timedOut = timeoutNanos > 0 && System.nanoTime() - startNanos > timeoutNanos;
-        boolean isDiskBusy = member.replica.isPreallocating() && System.nanoTime() - startNanos < PREALLOCATION_WAIT.toNanos();
-        if ((!member.replica.isReady() || isDiskBusy) && !timedOut) {
+        boolean isReady = member.replica.isReady() && work.isOver(tasks.now(), cpuMillis(), member.replica.isPreallocating());
+        if (!isReady && !timedOut) {
             return READY_CHECK_MILLIS;
         }
         if (!member.replica.isReady()) {
