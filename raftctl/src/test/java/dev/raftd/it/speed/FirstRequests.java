@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /// The first requests of a member that has just reported that it is ready, and the same requests later.
 final class FirstRequests {
-    private static final int MEMBERS = Integer.getInteger("speed.firstMembers", 1);
+    private static final int MEMBERS = Integer.getInteger("speed.firstMembers", 3);
     private static final int WARMUP_CALLS = 2_000;
     private static final int WARM_CALLS = 100;
     private static final Pods PODS = new Pods(2 << 10);
