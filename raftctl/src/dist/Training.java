@@ -43,8 +43,7 @@ final class Training implements AutoCloseable {
             bench put --grpc --clients 64 --warmup 1ms --duration 4s
             """;
     /// The JVM's defaults, because the cache has profiles only for the methods that the training has optimized.
-    private static final String EAGER = " -XX:Tier4CompileThreshold=15000"
-            + " -XX:Tier4BackEdgeThreshold=40000 -XX:Tier2InvokeNotifyFreqLog=11 -XX:Tier2BackedgeNotifyFreqLog=14";
+    private static final String EAGER = " -XX:Tier2InvokeNotifyFreqLog=11 -XX:Tier2BackedgeNotifyFreqLog=14";
     /// Clients, rounds and keys of the load that resembles Kubernetes.
     private static final String TYPICAL = "32 4 25";
     /// The programs that only take part leave the processor to the trained ones. The runtime's own class archive needs full headers.
