@@ -38,7 +38,8 @@ public record CopyLossRules(DisasterRules rules, @Nullable OwnStore own) {
         if (doubt != null) {
             return new RecoveryAdvice(RecoveryAdvice.UNDECIDED, "this cluster is or was a copy, and " + doubt
                     + "; find out which cluster has accepted the last writes, because a restore beside that one gives two writable clusters",
-                    evidence, join(DisasterRules.notAdvised("If another cluster has them, copy it again:", newCopy), ifReplaced));
+                    evidence, join(DisasterRules.notAdvised("If another cluster has the last writes, copy it again "
+                            + "(for a fenced source, first read 'raftctl why --explain source_fenced'):", newCopy), ifReplaced));
         }
         if (rules.hasQuorum()) {
             return new RecoveryAdvice("source",

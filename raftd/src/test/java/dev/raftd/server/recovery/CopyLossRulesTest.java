@@ -56,5 +56,8 @@ final class CopyLossRulesTest {
         assertThat(advice.script().stream().anyMatch(line -> line.matches("raftd (restore|recover apply) .*")))
                 .isEqualTo(decision.equals("archive") || decision.equals("survivor"));
         assertThat(advice.script()).noneMatch(line -> line.contains("usual options"));
+        if (isFenced && decision.equals("undecided")) {
+            assertThat(advice.script().getFirst()).contains("why --explain source_fenced");
+        }
     }
 }
