@@ -80,7 +80,7 @@ final class LimitsCommand implements Callable<Integer>, Configured {
 
     @Command(name = "set", description = {"Limits a client or a prefix, and lists all limits.",
             "Numbers that are not given keep their value; 0 allows nothing.",
-            "After the first limit, members cannot be rolled back to a release before 0.3.0."})
+            "After the first limit, members cannot be downgraded to a release before 0.3.0."})
     private static final class SetOne implements Callable<Integer> {
         private final Invocation invocation;
 

@@ -228,7 +228,7 @@ final class RecoverCommand {
 
     @Command(name = "move", mixinStandardHelpOptions = true, description = {
             "Confirms that a member has moved to the peer URL in its settings. The cluster then stores that URL, and keeps all writes.",
-            "Run it for each member that has moved; they may be running. Never run it on a copy of a member that is still in use."})
+            "Run it for each member that has moved; they may be running. Never run it on a clone of a member that is still in use."})
     int move(@Parameters(paramLabel = "DIR", description = "Data directory of the member.") String dir,
             @Option(names = "--peer-urls", split = ",", paramLabel = "URL", description = "New peer URLs of the other members, if the member's settings do not list them.") @Nullable List<String> peerUrls)
             throws Exception {
@@ -255,7 +255,7 @@ final class RecoverCommand {
 
     @Command(name = "copies", mixinStandardHelpOptions = true, description = {
             "Lists the data that a repair, a recovery, a restore or a move from etcd has set aside.",
-            "Prints the name, size, time and status of each copy. The member may be running."})
+            "Prints the name, size, time and status of each subdirectory. The member may be running."})
     int copies(@Parameters(paramLabel = "DIR", description = "Data directory of the member.") String dir) throws Exception {
         CopyDirectories copies = new CopyDirectories(directory(dir));
         try {
@@ -276,7 +276,7 @@ final class RecoverCommand {
             "The member may be running. Data that is in use is never deleted."})
     int deleteCopy(@Parameters(index = "0", paramLabel = "DIR", description = "Data directory of the member.") String dir,
             @Parameters(index = "1", paramLabel = "NAME", description = "Name that 'raftd recover copies' lists.") String name,
-            @Option(names = "--yes", description = "Confirm that the copy is no longer needed.") boolean yes,
+            @Option(names = "--yes", description = "Confirm that the data is no longer needed.") boolean yes,
             @Option(names = "--i-accept-losing-writes", description = "Delete it even if the member has no other data.") boolean acceptLoss)
             throws Exception {
         Path path = directory(dir);

@@ -35,7 +35,7 @@ public record MemberConfig(ClusterConfig cluster, ListenerConfig listeners, Timi
         ProcessOptions process) {
 
     /// @param heartbeat heartbeat interval, which is also the duration of a tick
-    /// @param election  election timeout; randomized up to twice this value
+    /// @param election  time without a heartbeat after which the followers replace the leader
     /// @param hashCheck interval between comparisons of the members' stores, zero to disable them
     public record Timing(Duration heartbeat, Duration election, Duration requestTimeout, Duration hashCheck) {
         static Timing of(Sources sources) throws UsageException {

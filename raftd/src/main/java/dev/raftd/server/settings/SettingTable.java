@@ -98,7 +98,8 @@ public final class SettingTable {
             "Heartbeat interval; --heartbeat-interval also takes plain milliseconds")
             .etcd("heartbeat-interval", SettingTable::millis).byDefault("100ms").from("1ms").upTo("1m");
     static final Setting<Duration> ELECTION = add("election", TIME,
-            "Election timeout, randomized up to twice this value; --election-timeout also takes plain milliseconds")
+            "Time without a heartbeat after which the followers replace the leader;"
+                    + " --election-timeout also takes plain milliseconds")
             .etcd("election-timeout", SettingTable::millis).byDefault("1s").upTo("10m");
     static final Setting<Duration> REQUEST_TIMEOUT = add("request-timeout", TIME,
             "Request timeout (default: 5s; 'raftd etcd' adds two election timeouts)").from("1ms").upTo("10m");
