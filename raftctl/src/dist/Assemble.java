@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 ///     java Assemble.java TOP DIST                    only the parts that need none of our jars, while Maven compiles
 ///
 ///     DIST/bin/raftd, raftctl        launchers
+///         /bin/raftd-kubeadm         moves a kubeadm cluster to raftd and back
 ///         /lib/*.jar                 the jars of both programs; each program's manifest lists its own
 ///         /lib/NAME-HASH.aot         classes and profiles from a training run, for a fast start
 ///         /native                    native libraries from the jars
@@ -95,6 +97,7 @@ final class Assemble {
         var commit = commit();
         launcher(raftd, commit);
         launcher(raftctl, commit);
+        script("raftd-kubeadm", text -> text);
         licenses();
         documents();
         if (!skipAot && Stream.of(raftd, raftctl).anyMatch(program -> !Files.exists(lib.resolve(program.cache)))) {
@@ -301,15 +304,18 @@ final class Assemble {
         return known.matches() ? known.group(1) + known.group(2) : "";
     }
 
-    /// Replaces the launcher by renaming, because a shell reads a script while it runs it.
     private void launcher(Program program, String commit) throws IOException {
-        var bin = Files.createDirectories(dist.resolve("bin"));
-        var script = Files.readString(top.resolve("raftctl/src/dist/bin").resolve(program.name));
-        var fresh = bin.resolve(program.name + ".new");
-        Files.writeString(fresh, script.replace("@cache@", program.cache).replace("@access@", ACCESS)
+        script(program.name, text -> text.replace("@cache@", program.cache).replace("@access@", ACCESS)
                 .replace("@aot@", PORTABLE + " " + MAPPED).replace("@picocli@", PICOCLI).replace("@commit@", commit));
+    }
+
+    /// Replaces the script by renaming, because a shell reads a script while it runs it.
+    private void script(String name, UnaryOperator<String> edit) throws IOException {
+        var bin = Files.createDirectories(dist.resolve("bin"));
+        var fresh = bin.resolve(name + ".new");
+        Files.writeString(fresh, edit.apply(Files.readString(top.resolve("raftctl/src/dist/bin").resolve(name))));
         Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Files.move(fresh, bin.resolve(program.name), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(fresh, bin.resolve(name), StandardCopyOption.ATOMIC_MOVE);
     }
 
     private void licenses() throws IOException {
