@@ -3,8 +3,10 @@ package dev.raftd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,6 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Checks the documents against the files and packages that they mention.
 final class DocsTest {
@@ -23,6 +27,7 @@ final class DocsTest {
     private static final Pattern PACKAGE_LINE = Pattern.compile("(?m)^ *- `(dev\\.raftd[a-z.]*)`");
     /// The target of a Markdown link to a file of the project, without an anchor.
     private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:|#)([^)#]+)[^)]*\\)");
+    private static final Pattern PAGE_NAME = Pattern.compile("docs/[\\w/-]+\\.md");
     /// A test class in code quotes, optionally with a method after `#`.
     private static final Pattern TEST_NAME = Pattern.compile("`([A-Z][a-z0-9]\\w*(?:Test|IT))(?:#(\\w+))?`");
 
@@ -36,20 +41,61 @@ final class DocsTest {
         assertThat(named).isEqualTo(packages());
     }
 
-    @Test
-    void architectureIsShort() throws IOException {
-        assertThat(Files.readAllLines(TOP.resolve("ARCHITECTURE.md"))).hasSizeLessThan(300);
+    @ParameterizedTest
+    @CsvSource({"README.md, 1100", "ARCHITECTURE.md, 4600", "docs/start docs/concepts docs/operate, 15000", "docs, 57000"})
+    void documentsAreShort(String paths, long wordsMax) throws IOException {
+        long words = 0;
+        for (Path page : files(".*\\.md", paths.split(" ", -1))) {
+            words += words(Files.readString(page));
+        }
+        assertThat(words).isBetween(1L, wordsMax);
     }
 
     @Test
-    void readmeIsShort() throws IOException {
-        assertThat(Files.readAllLines(TOP.resolve("README.md"))).hasSizeLessThanOrEqualTo(200);
+    void eachTaskIsAShortList() throws IOException {
+        for (Path page : files(".*\\.md", "docs/operate")) {
+            String text = Files.readString(page);
+            assertThat(words(text)).as("words in %s", page).isLessThanOrEqualTo(1000);
+            assertThat(text).containsAnyOf("\n1. ", "\n- [ ] ");
+        }
+    }
+
+    @Test
+    void noTableCellHoldsAParagraph() throws IOException {
+        for (Path page : files(".*\\.md", "README.md", "docs")) {
+            assertThat(
+                    Files.readAllLines(page).stream().filter(line -> line.startsWith("|")).flatMap(Pattern.compile("\\|")::splitAsStream))
+                    .as("cells in %s", page).noneMatch(cell -> words(cell) > 32);
+        }
+    }
+
+    /// Counts like `wc -w`.
+    private static long words(String text) {
+        return Pattern.compile("\\S+").matcher(text).results().count();
+    }
+
+    @Test
+    void theIndexLinksEveryPage() throws IOException {
+        Path index = TOP.resolve("docs/README.md");
+        assertThat(LINK.matcher(Files.readString(index)).results().map(link -> index.resolveSibling(link.group(1))))
+                .containsAll(files(".*\\.md", "docs/start", "docs/concepts", "docs/operate", "docs/reference"));
+    }
+
+    @Test
+    void pagesThatMessagesAndScriptsNameExist() throws IOException {
+        Map<String, Path> named = new TreeMap<>();
+        for (Path file : files(".*", ".ci", "man", "raftd/alerts.yml", "raftd/deploy", "raftctl/src/dist", "common/src/main",
+                "raftd/src/main", "raftctl/src/main")) {
+            PAGE_NAME.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).results().forEach(name -> named.put(name.group(), file));
+        }
+        assertThat(named).containsKeys("docs/http-api.md", "docs/installing.md", "docs/kubernetes.md", "docs/operating.md");
+        named.forEach((page, file) -> assertThat(TOP.resolve(page)).as("named in %s", file).exists());
     }
 
     @Test
     void linkedFilesExistAndAreInTheDistribution() throws IOException {
         List<Path> pages = pages();
-        assertThat(pages).contains(TOP.resolve("README.md"), TOP.resolve("docs/operating.md"));
+        assertThat(pages).contains(TOP.resolve("README.md"), TOP.resolve("docs/operate/install.md"));
         String assembly = Files.readString(TOP.resolve("raftctl/src/dist/Assemble.java"));
         for (Path page : pages) {
             Matcher link = LINK.matcher(Files.readString(page));
@@ -97,16 +143,27 @@ final class DocsTest {
 
     @Test
     void everyGuaranteeNamesATest() throws IOException {
-        List<String> rows = Files.readAllLines(TOP.resolve("docs/guarantees.md")).stream()
+        List<String> rows = Files.readAllLines(TOP.resolve("docs/concepts/guarantees.md")).stream()
                 .filter(line -> line.startsWith("| ") && !line.equals("| guarantee | test |")).toList();
         assertThat(rows).isNotEmpty().allSatisfy(row -> assertThat(row).containsPattern(TEST_NAME));
     }
 
-    /// The documents at the top and beside the modules.
+    /// The manual, and the documents at the top and beside the modules.
     private static List<Path> pages() throws IOException {
         try (Stream<Path> files = Files.walk(TOP, 2)) {
-            return files.filter(f -> f.toString().endsWith(".md")).filter(f -> !f.startsWith(TOP.resolve("target"))).toList();
+            return Stream.concat(files.filter(f -> f.toString().endsWith(".md") && !f.startsWith(TOP.resolve("target"))),
+                    files(".*\\.md", "docs").stream()).distinct().toList();
         }
+    }
+
+    private static List<Path> files(String regex, String... roots) throws IOException {
+        List<Path> found = new ArrayList<>();
+        for (String root : roots) {
+            try (Stream<Path> files = Files.walk(TOP.resolve(root))) {
+                files.filter(f -> Files.isRegularFile(f) && f.toString().matches(regex)).forEach(found::add);
+            }
+        }
+        return found;
     }
 
     @Test

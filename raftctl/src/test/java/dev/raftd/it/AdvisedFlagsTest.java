@@ -34,7 +34,7 @@ final class AdvisedFlagsTest {
             "--reuse-values", "--set", "--replicas", "--peer-urls", "--config", "--control-plane", "--etcd-upgrade", "--patches",
             "--no-block", "--conformance",
             "--now", "--read-only", "--nofile", "--pid", "--ulimit", "--client-cert-file", "--client-key-file", "--enable-grpc-gateway",
-            "--max-wals", "--max-snapshots", "--v2-deprecation", "--hex", "--flag", "--noproxy", "--set-json");
+            "--max-wals", "--max-snapshots", "--v2-deprecation", "--hex", "--flag", "--set-json");
 
     @Test
     void everyNamedFlagOfAMemberWorksInBothCommands() throws IOException {

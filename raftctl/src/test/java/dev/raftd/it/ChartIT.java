@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the command blocks of docs/kubernetes.md on a real node. Within a test, each step needs the cluster that the previous one leaves.
+/// Runs the manual's commands for the chart on a real node. Within a test, each step needs the cluster that the previous one leaves.
 @Tag("full")
 @Tag("alone")
 @Tag("soak-chart")
@@ -374,7 +374,7 @@ final class ChartIT {
     }
 
     private static String block(String heading, int index) throws IOException {
-        return KubernetesTools.commands("docs/kubernetes.md", heading).get(index);
+        return Manual.blocks(heading, "operate/kubernetes.md", "operate/kubernetes-restore.md", "reference/chart.md").get(index);
     }
 
     private String shell(String commands) throws IOException, InterruptedException {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -38,7 +39,7 @@ final class DevShellIT {
 
     @Test
     void playsTheTutorial() throws Exception {
-        String page = Files.readString(Path.of(System.getProperty("top.dir"), "docs/tutorial.md"));
+        String page = Manual.page("start/tutorial.md").replace("tutorial.snap", dir + "/tutorial.snap");
         List<MatchResult> steps = BLOCK.matcher(page).results().flatMap(block -> STEP.matcher(block.group(1)).results()).toList();
         assertThat(steps).hasSizeGreaterThan(20);
         try (ShellTerminal shell = open("")) {
@@ -56,13 +57,27 @@ final class DevShellIT {
             shell.type("exit\n");
             shell.waitForEnd();
         }
+        restoreTheSnapshot();
     }
 
-    /// A write returns before all logs have stored and applied it, so only `log` may be repeated.
+    private void restoreTheSnapshot() throws Exception {
+        List<String> blocks = Manual.blocks("7. Restore", "start/tutorial.md");
+        List<Integer> ports = Dist.freePorts(2);
+        String script = (blocks.get(1).replace(" &", " >out &")
+                + "until grep -s 'raftd 1 ready' out; do kill -0 $! || exit; sleep 0.1; done\n" + blocks.get(2))
+                .replace(":2679", ":" + ports.get(0)).replace(":2680", ":" + ports.get(1));
+        try (BackgroundProcess reader = new BackgroundProcess(List.of("sh", "-c", script + "wait $!"), dir,
+                Map.of("PATH", Dist.HOME.resolve("bin") + ":" + System.getenv("PATH")))) {
+            assertThat(reader.status()).as(reader.err()).isZero();
+            assertThat(reader.out()).contains("raftd 1 ready", "\nyellow\n");
+        }
+    }
+
+    /// A write returns before all logs have stored and applied it, so only `log` and `status` may be repeated.
     private static String play(ShellTerminal shell, String command, Pattern expected) throws IOException {
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         String screen = shell.enter(command);
-        while (command.startsWith("log") && !expected.matcher(screen).find() && System.nanoTime() - endNanos < 0) {
+        while (command.matches("log .*|status") && !expected.matcher(screen).find() && System.nanoTime() - endNanos < 0) {
             screen = shell.enter(command);
         }
         assertThat(screen).containsPattern(expected);
@@ -70,10 +85,12 @@ final class DevShellIT {
     }
 
     private static Pattern pattern(String output) {
-        Stream<String> lines = output.lines().map(String::strip).filter(line -> !line.isEmpty()).map(line -> line.equals("...")
-                ? "(?s:.*)"
-                : "\\Q" + VARIABLE.matcher(line).replaceAll(part -> Matcher.quoteReplacement("\\E" + wildcard(part.group()) + "\\Q"))
-                        + "\\E");
+        Stream<String> lines = output.replace(" ...\n", "\n...\n").lines().map(String::strip).filter(line -> !line.isEmpty())
+                .map(line -> line.equals("...")
+                        ? "(?s:.*)"
+                        : "\\Q" + VARIABLE.matcher(line)
+                                .replaceAll(part -> Matcher.quoteReplacement("\\E" + wildcard(part.group()) + "\\Q"))
+                                + "\\E");
         return Pattern.compile(lines.collect(Collectors.joining("\\s*")));
     }
 

@@ -141,7 +141,7 @@ final class ImageIT {
 
     /// The arguments in the manual's `docker run`.
     private static Stream<String> documentedArguments() throws IOException {
-        String page = Files.readString(BuiltPackages.TOP.resolve("docs/installing.md"));
+        String page = Manual.page("operate/install.md");
         return Stream.of(page.split("docker run .*\n", 2)[1].lines().findFirst().orElseThrow().strip().split(" "));
     }
 

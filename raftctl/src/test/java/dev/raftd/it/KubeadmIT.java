@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Pastes the blocks of docs/kubeadm.md into interactive shells on three control plane nodes. Each block gets a new shell.
+/// Pastes the blocks of docs/operate/kubeadm.md into interactive shells on three control plane nodes. Each block gets a new shell.
 @Tag("full")
 @Tag("alone")
 @Tag("soak-kubeadm")
@@ -29,20 +29,22 @@ final class KubeadmIT {
     /// Changes if the member restarts, or its data is replaced.
     private static final String MEMBER = "pgrep -f -- --data-dir=/var/lib/etcd; stat -c %w /var/lib/etcd/member";
 
-    private final String toRaftd = block("1. Prepare and back up", 0);
-    private final String definitions = block("1. Prepare and back up", 1);
-    private final String prepare = block("1. Prepare and back up", 2);
-    private final String stopApiServer = block("2. Stop the API servers", 0);
-    private final String saveSnapshot = block("3. Save the final snapshot", 0);
-    private final String replaceData = block("4. Replace the data", 0);
-    private final String startMember = block("5. Start the members and the API servers", 0);
-    private final String startApiServer = block("5. Start the members and the API servers", 1);
-    private final String check = block("6. Check", 0);
+    private final List<String> steps = blocks("Move to raftd");
+    private final String toRaftd = steps.get(0);
+    private final String prepare = steps.get(1);
+    private final String stopApiServer = steps.get(2);
+    private final String saveSnapshot = steps.get(3);
+    private final String replaceData = steps.get(4);
+    private final String startMember = steps.get(5);
+    private final String startApiServer = steps.get(6);
+    private final String check = steps.get(7);
+    private final String status = steps.get(8);
+    private final String etcdctl = status.replaceFirst("raftctl .*\n", "etcdctl ");
     private final String cancel = block("Cancel a move", 0);
 
     private final Path dir;
     private final List<KubernetesNode> nodes = new ArrayList<>();
-    /// The first block of the current move.
+    /// Names the directory of the current move.
     private String variables = toRaftd;
 
     KubeadmIT(@TempDir Path dir) throws IOException {
@@ -69,8 +71,8 @@ final class KubeadmIT {
         aMoveIsCancelledFromAnyStep();
         assertThat(read("on-etcd")).isEqualTo(onEtcd);
 
-        assertThat(move(toRaftd)).contains(RAFTD);
-        assertThat(paste(first(), "export " + Session.SLOW_CLOCK_VARIABLE + "=1\n" + block("6. Check", 1))).contains("leader");
+        assertThat(move(toRaftd + prepare)).contains(RAFTD);
+        assertThat(paste(first(), "export " + Session.SLOW_CLOCK_VARIABLE + "=1\n" + status)).contains("leader");
         assertThat(read("on-etcd")).isEqualTo(onEtcd);
         String onRaftd = create("on-raftd");
         for (String late : List.of(prepare, stopApiServer, saveSnapshot, replaceData, startMember, startApiServer, cancel)) {
@@ -87,10 +89,10 @@ final class KubeadmIT {
     }
 
     private void aMoveDoesNotBeginWithoutWhatItNeeds() throws Exception {
-        assertRefused("IMAGE=raftd:0.5.0\n" + prepare, "the tag must begin with 99.0.0-");
-        assertRefused("WORK=/var/lib/etcd/move\n" + prepare, "choose a WORK outside /var/lib/etcd");
-        assertRefused("curl() { return 7; }\n" + prepare, "must be reachable");
-        assertRefused("PATH=/usr/bin\n" + prepare, "install the missing programs");
+        assertRefused(prepare.replace("99.0.0-raftd.", ""), "the tag must begin with 99.0.0-");
+        assertRefused("WORK=/var/lib/etcd/move\n" + prepare, "choose a directory outside /var/lib/etcd");
+        assertRefused("curl() { return 7; }; export -f curl\n" + prepare, "must be reachable");
+        assertRefused("PATH=/usr/bin /usr/local/bin/" + prepare, "install the missing programs");
         for (String early : List.of(stopApiServer, saveSnapshot, replaceData, startMember, startApiServer, cancel)) {
             assertRefused(early, "is in the state 'new'");
         }
@@ -99,7 +101,7 @@ final class KubeadmIT {
     private void noSnapshotIsFinalWhileAnApiServerRuns() throws Exception {
         onEachNode(prepare);
         first().shell("echo '# edited' >>" + MANIFESTS + "/kube-apiserver.yaml");
-        assertRefused(stopApiServer, "has changed since step 1");
+        assertRefused(stopApiServer, "has changed since 'prepare'");
         paste(first(), prepare);
         paste(first(), stopApiServer);
         assertRefused(saveSnapshot, "the API server of node2 may be running");
@@ -109,27 +111,35 @@ final class KubeadmIT {
     }
 
     private void dataStaysUnderAMemberThatMayRun() throws Exception {
-        assertRefused("PATH=/none\nstop_pod etcd", "pgrep finds no kubelet");
+        assertRefused(failingPgrep("kubelet") + replaceData, "pgrep finds no kubelet");
         // A paused kubelet does not notice that the manifest is gone.
         String kubelet = first().shell("pgrep -ox kubelet");
         first().shell("kill -STOP " + kubelet);
-        assertRefused("WAIT_SECONDS=1\n" + replaceData, "etcd may still run");
-        assertRefused("in_state replacing; pgrep() { return 3; }; replace_data new-data", "etcd may still run");
+        assertRefused("WAIT_SECONDS=1 " + replaceData, "etcd may still run");
+        assertRefused(failingPgrep("--data-dir") + "WAIT_SECONDS=1 " + replaceData, "etcd may still run");
         assertRefused(startMember, "is in the state 'replacing'");
         first().shell("kill -CONT " + kubelet);
+    }
+
+    private static String failingPgrep(String argument) {
+        return "pgrep() { [[ $* != *" + argument + "* ]] || return 3; command pgrep \"$@\"; }; export -f pgrep\n";
     }
 
     /// The first node has started raftd, the second has replaced its data, and the third still runs etcd.
     private void aMoveIsCancelledFromAnyStep() throws Exception {
         paste(first(), replaceData);
-        paste(first(), startMember);
+        paste(first(), startMember.strip() + " raftd:99.0.0-other\n" + startMember);
+        assertThat(first().shell("cat " + MANIFESTS + "/etcd.yaml")).contains("image: raftd:99.0.0-other");
+        paste(first(), startMember.strip() + prepare.substring(prepare.lastIndexOf(' ')));
         paste(nodes.get(1), replaceData);
         paste(nodes.get(1), replaceData);
         first().await("pgrep -x java");
         onEachNode(cancel);
         onEachNode(cancel);
         onEachNode(block("Cancel a move", 1));
-        onEachNode("wait_for curl -fks https://127.0.0.1:6443/readyz");
+        for (KubernetesNode node : nodes) {
+            node.await("curl -fks https://127.0.0.1:6443/readyz");
+        }
         assertThat(paste(first(), check)).doesNotContain(RAFTD);
     }
 
@@ -148,18 +158,18 @@ final class KubeadmIT {
     private void aNodeLeavesAndJoinsWithThePatch() throws Exception {
         KubernetesNode last = nodes.getLast();
         last.shell("kubeadm reset --force; kill $(pgrep -ox kubelet)");
-        assertThat(paste(first(), "etcdctl member list")).hasLineCount(2);
+        assertThat(paste(first(), etcdctl + "member list")).hasLineCount(2);
         first().shell("kubectl delete node " + last.name());
         paste(last, block("Later kubeadm commands", 0));
         join(last, "--patches /etc/kubernetes/patches");
         last.shell("touch /var/lib/etcd/member");
-        assertThat(paste(last, "etcdctl endpoint status --cluster").lines()).hasSize(3).allMatch(line -> line.contains(RAFTD));
+        assertThat(paste(last, etcdctl + "endpoint status --cluster").lines()).hasSize(3).allMatch(line -> line.contains(RAFTD));
     }
 
     /// Returns the output of the check.
-    private String move(String firstBlock) throws Exception {
-        variables = firstBlock;
-        onEachNode(prepare);
+    private String move(String preparation) throws Exception {
+        variables = preparation.lines().findFirst().orElseThrow() + "\n";
+        onEachNode(preparation);
         onEachNode(stopApiServer);
         distributeSnapshot();
         onEachNode(replaceData);
@@ -220,7 +230,11 @@ final class KubeadmIT {
     }
 
     private static String block(String heading, int index) throws IOException {
-        return KubernetesTools.commands("docs/kubeadm.md", heading).get(index);
+        return blocks(heading).get(index);
+    }
+
+    private static List<String> blocks(String heading) throws IOException {
+        return Manual.blocks(heading, "operate/kubeadm.md");
     }
 
     /// The commands fail on the first node, and leave its member alone.
@@ -247,7 +261,7 @@ final class KubeadmIT {
 
     /// An interactive shell continues after an error. Without line editing and prompts, it prints only the output of the commands.
     private String interactively(KubernetesNode node, String commands) throws IOException {
-        Files.writeString(node.home().resolve("input"), "exec 2>&1\n" + variables + definitions + commands + "\nexit 2>/dev/null\n");
+        Files.writeString(node.home().resolve("input"), "exec 2>&1\n" + variables + commands + "\nexit 2>/dev/null\n");
         return "PS1= PS2= ETCDCTL_DIAL_TIMEOUT=20s ETCDCTL_COMMAND_TIMEOUT=20s setsid --wait bash --norc --noediting -i <input";
     }
 }

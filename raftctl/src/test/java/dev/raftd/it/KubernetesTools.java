@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Finds and runs the programs that the tests of Kubernetes need.
@@ -28,11 +27,5 @@ final class KubernetesTools {
         Dist.Result result = Dist.run("", command);
         assertThat(result.status()).as("%s: %s", command, result).isZero();
         return result.out();
-    }
-
-    /// The shell commands between a heading of a page and the next heading.
-    static List<String> commands(String page, String heading) throws IOException {
-        String section = Files.readString(TOP.resolve(page)).split("# " + Pattern.quote(heading) + "\n", 2)[1].split("\n##", 2)[0];
-        return Pattern.compile("(?s)```sh\n(.*?)```").matcher(section).results().map(block -> block.group(1)).toList();
     }
 }

@@ -19,14 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Runs the programs of `README.md` and `docs/programs.md` as they are printed there.
+/// Runs the programs of `docs/reference/programs.md` as they are printed there.
 @Timeout(300)
 @Tag("full")
 @Tag("soak-programs")
 final class ProgramsIT {
-    private static final Path README = Path.of(System.getProperty("top.dir"), "README.md");
-    private static final Path PAGE = Path.of(System.getProperty("top.dir"), "docs", "programs.md");
-
     @TempDir
     private static Path dir = Path.of("");
 
@@ -45,11 +42,8 @@ final class ProgramsIT {
     }
 
     private static BackgroundProcess run(String section, String language) throws IOException {
-        return run(PAGE, section, language);
-    }
-
-    private static BackgroundProcess run(Path page, String section, String language) throws IOException {
-        Matcher program = Pattern.compile("(?s)\n## " + section + "\n.*?\n```" + language + "\n(.*?)```").matcher(Files.readString(page));
+        Matcher program = Pattern.compile("(?s)\n## " + section + "\n.*?\n```" + language + "\n(.*?)```")
+                .matcher(Manual.page("reference/programs.md"));
         assertThat(program.find()).as("a program in %s under '%s'", language, section).isTrue();
         Path file = Files.writeString(dir.resolve("Program." + language), program.group(1));
         String path = Dist.HOME.resolve("bin") + ":" + System.getenv("PATH");
@@ -71,9 +65,7 @@ final class ProgramsIT {
     @ValueSource(strings = {"sh", "java", "python"})
     void changedConfigurationIsAppliedImmediately(String language) throws Exception {
         member.put("config%2Fapp", "red", language + "1");
-        try (BackgroundProcess program = language.equals("sh")
-                ? run(README, "Use it from a program", language)
-                : run("Configuration with change notification", language)) {
+        try (BackgroundProcess program = run("Configuration with change notification", language)) {
             program.awaitOut("configuration: red\n");
             member.put("config%2Fapp", "blue", language + "2");
             program.awaitOut("configuration: blue\n");

@@ -8,14 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Follows `docs/installing.md` from the top, on three machines with a real systemd.
+/// Follows `docs/operate/install.md` from the top, on three machines with a real systemd.
 @Tag("full")
 @Tag("alone")
 @Tag("soak-systemd")
@@ -33,9 +32,7 @@ final class SystemdIT {
     @Test
     void thePageGivesOneClusterThatSurvivesUpgradesAndAPurge() throws Exception {
         Path deb = BuiltPackages.file("*.deb");
-        String page = Files.readString(BuiltPackages.TOP.resolve("docs/installing.md"));
-        String section = page.substring(page.indexOf("\n## Debian package"), page.indexOf("\n## Image"));
-        Pattern.compile("(?s)```\\w+\n(.*?)```").matcher(section).results().forEach(block -> blocks.add(block.group(1)));
+        blocks.addAll(Manual.blocks("Debian package", "operate/install.md"));
         try (PrivateMachine first = boot("m1"); PrivateMachine second = boot("m2"); PrivateMachine third = boot("m3")) {
             List<PrivateMachine> machines = List.of(first, second, third);
             connect(machines);

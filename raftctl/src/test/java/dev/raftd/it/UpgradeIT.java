@@ -79,7 +79,7 @@ final class UpgradeIT {
         return member;
     }
 
-    /// Expects a clean stop. An earlier release may instead fail in the one way that docs/upgrading.md describes.
+    /// Expects a clean stop. An earlier release may instead fail in the one way that docs/reference/releases.md describes.
     private void terminate(int id) throws IOException, InterruptedException {
         int earlierOutput = member(id).output().length();
         int status = member(id).stop();

@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 public record IamPolicy(Map<String, String> resources) {
     static final IamPolicy EVERYTHING = new IamPolicy(Map.of("*", "*"));
 
-    /// The policy in docs/s3.md, which is for the prefix `paris`.
+    /// The policy in docs/reference/s3.md, which is for the prefix `paris`.
     public static IamPolicy documented() throws IOException {
-        String page = Files.readString(Path.of(System.getProperty("top.dir"), "docs/s3.md"));
+        String page = Files.readString(Path.of(System.getProperty("top.dir"), "docs/reference/s3.md"));
         JsonNode policy = new ObjectMapper().readTree(page.split("```json")[1].split("```")[0]);
         assertThat(policy.path("Version").asText()).isEqualTo("2012-10-17");
         Map<String, String> resources = new HashMap<>();

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// Operator mistakes and failures in a cluster of three members, each with the cause that `raftctl why` must report first. The expected
-/// causes follow README.md, docs/operating.md and `raftctl why --explain`, not the implementation.
+/// causes follow the manual and `raftctl why --explain`, not the implementation.
 final class OperatorFaults {
     private static final int BLOCKED_PORT = 2399;
     private static final int DAMAGED_OFFSET = 700;

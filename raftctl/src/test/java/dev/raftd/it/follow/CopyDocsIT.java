@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.FollowStatus;
 import dev.raftd.it.Dist;
+import dev.raftd.it.Manual;
 import dev.raftd.it.Member;
 import dev.raftd.it.RealCluster;
 import java.io.IOException;
@@ -15,19 +16,14 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the commands with which the README and the manual put a copy beside an etcd, and switch to it. Only ports, timeouts and
+/// Runs the commands with which the manual puts a copy beside an etcd, and switches to it. Only ports, timeouts and
 /// confirmations differ.
 final class CopyDocsIT {
-    private static final Path TOP = Path.of(System.getProperty("top.dir"));
+    private static final String PAGE = "operate/move-from-etcd.md";
 
     private final List<Integer> ports = Dist.freePorts(2);
     @TempDir
     private Path dir;
-
-    private static List<String> blocks(String page, String heading) throws IOException {
-        String section = Files.readString(TOP.resolve(page)).split("## " + heading, 2)[1].split("\n## ", 2)[0];
-        return Pattern.compile("(?s)```sh\n(.*?)```").matcher(section).results().map(block -> block.group(1)).toList();
-    }
 
     private List<String> shell(StoreProcess etcd, String script) {
         Map<String, Integer> actual = Map.of("2379", etcd.port(), "2479", ports.getFirst(), "2480", ports.getLast());
@@ -50,26 +46,23 @@ final class CopyDocsIT {
     }
 
     @Test
-    void theFirstCommandsOfTheReadmeReplaceAnEtcdAndASnapshotLeadsBack() throws Exception {
+    void theStepsOfTheManualReplaceAnEtcdAndASnapshotLeadsBack() throws Exception {
         CopySite.assumeEtcd();
-        String start = blocks("docs/follow.md", "Start a copy").getFirst();
-        String block = blocks("README.md", "Try it beside your etcd").getFirst();
-        assertThat(block).startsWith(start).isEqualTo(blocks("docs/coming-from-etcd.md", "Try it beside your etcd").getFirst());
-        List<String> steps = blocks("docs/switch.md", "The steps").stream().map(String::strip).toList();
-        assertThat(block).containsSubsequence(steps);
-        String endpoints = block.substring(start.length()).lines().findFirst().orElseThrow() + "\n";
+        List<String> start = Manual.blocks("Start a copy", PAGE);
+        List<String> steps = Manual.blocks("Switch", PAGE);
+        String endpoints = start.get(1).lines().findFirst().orElseThrow() + "\n";
         try (CopySite site = new CopySite(dir)) {
             StoreProcess etcd = site.etcd();
             etcd.put("config", "from etcd");
-            try (Member copy = copy(etcd, start)) {
+            try (Member copy = copy(etcd, start.getFirst())) {
                 awaitStart(copy);
-                assertThat(run(etcd, block.substring(start.length()).replace("follow switch", "follow switch --yes --max-pause 60s")))
+                assertThat(run(etcd, endpoints + start.get(2) + steps.get(0) + steps.get(1).strip() + " --yes --max-pause 60s"))
                         .contains("equal");
                 assertThat(copy.status().follow().state()).isEqualTo(FollowStatus.SWITCHED);
                 etcd.kill();
-                run(etcd, endpoints + steps.getLast() + " --yes\nraftctl put after 'from raftd'");
+                run(etcd, endpoints + steps.getLast().strip() + " --yes\nraftctl put after 'from raftd'");
                 assertThat(copy.status().follow().state()).isEqualTo(FollowStatus.PROMOTED);
-                run(etcd, blocks("docs/switch.md", "Go back").getFirst());
+                run(etcd, Manual.blocks("Go back", "operate/move-by-snapshot.md").getFirst());
             }
             etcd.restore(dir.resolve("back.db"));
             assertThat(etcd.start().etcdctl("get", "", "--prefix", "--print-value-only")).isEqualTo("from raftd\nfrom etcd\n");
@@ -79,7 +72,7 @@ final class CopyDocsIT {
     @Test
     void oneProcessCopiesAnEtcdProvesItAndRestoresAnEarlierMoment() throws Exception {
         CopySite.assumeEtcd();
-        List<String> manual = blocks("docs/follow.md", "Start a copy");
+        List<String> manual = Manual.blocks("Start a copy", PAGE);
         try (CopySite site = new CopySite(dir)) {
             StoreProcess etcd = site.etcd();
             etcd.put("config", "first");
@@ -91,8 +84,8 @@ final class CopyDocsIT {
                 RealCluster.await("no lag", () -> !copy.status().follow().needsAttention(), copy::output);
 
                 String equal = "have the hash " + Integer.toUnsignedString(etcd.hash().hash()) + " at revision 4";
-                assertThat(run(etcd, manual.get(1)).replaceAll("\\s+", " ")).contains("standby", equal);
-                run(etcd, blocks("docs/follow.md", "Restore etcd to any moment").getFirst());
+                assertThat(run(etcd, manual.get(1) + manual.get(2)).replaceAll("\\s+", " ")).contains("standby", equal);
+                run(etcd, String.join("", Manual.blocks("Restore etcd to any moment", "operate/standby.md")));
             }
             etcd.loseData();
             Files.move(dir.resolve("restored.etcd"), etcd.dataDir());

@@ -3,7 +3,7 @@ package dev.raftd.it.grpc;
 import java.util.Arrays;
 import java.util.List;
 
-/// The legitimate differences between the responses of raftd and etcd 3.5 to the requests of these tests. `docs/coming-from-etcd.md` lists those that affect
+/// The legitimate differences between the responses of raftd and etcd 3.5 to the requests of these tests. `docs/reference/etcd.md` lists those that affect
 /// clients, and the differences in limits.
 enum KnownDifference {
     // Fields that ComparableForm ignores.

@@ -1,4 +1,4 @@
-/// Measures raftd beside its previous release and etcd. [SpeedAgainstEtcd] is the entry point; `docs/performance.md`
+/// Measures raftd beside its previous release and etcd. [SpeedAgainstEtcd] is the entry point; `docs/reference/performance.md`
 /// describes the method.
 @NullMarked
 package dev.raftd.it.speed;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Offers the same chains, files and hellos to raftd and etcd. Each case in which they disagree has a row in docs/tls.md.
+/// Offers the same chains, files and hellos to raftd and etcd. Each case in which they disagree has a row in docs/reference/tls.md.
 @Tag("full")
 @Tag("gate")
 final class CertificateDifferenceIT {
