@@ -2,6 +2,7 @@ package dev.raftd.ctl.client;
 
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Outcome;
+import dev.raftd.api.Paths;
 import dev.raftd.api.Problem;
 import dev.raftd.ctl.client.ApiRequest.Safety;
 import java.io.IOException;
@@ -128,6 +129,7 @@ final class Failover {
     /// Tries the next endpoint only after the previous one has failed.
     private <T> T sendInTurn(ApiRequest<T> request, long deadlineNanos) throws RequestException {
         Failures failures = new Failures();
+        failures.changesMembers = request.target().startsWith(Paths.MEMBERS);
         int first = preferred.get();
         for (int i = 0; i < endpoints.size(); i++) {
             int position = (first + i) % endpoints.size();
@@ -189,6 +191,7 @@ final class Failover {
         private final StringBuilder reasons = new StringBuilder();
         private boolean hasLostAttempt;
         private boolean hasRunningAttempt;
+        private boolean changesMembers;
         /// The last error with an unknown outcome; if there is none, `not_repeatable` or else the first error.
         private @Nullable Problem refusal;
         /// The next step after the first failed handshake.
@@ -207,7 +210,7 @@ final class Failover {
                     hasLostAttempt = true;
                     add(endpoint, reason);
                     if (safety == Safety.WRITE) {
-                        throw outcomeUnknown(safety);
+                        throw outcomeUnknown();
                     }
                 }
             }
@@ -234,7 +237,7 @@ final class Failover {
             boolean awaitsOthers = hasRunningAttempt && problem.code().equals(ErrorCode.NOT_REPEATABLE.toString());
             if (!(awaitsOthers || RETRIABLE_ERRORS.contains(problem.code())) || (unknown && safety == Safety.WRITE)) {
                 throw mayBeApplied() && !Attempt.RefusedRequest.settlesEarlierAttempts(problem) && safety != Safety.READ
-                        ? outcomeUnknown(safety)
+                        ? outcomeUnknown()
                         : RequestException.refused(problem);
             }
             // An unknown outcome is more important than the other failures.
@@ -245,14 +248,14 @@ final class Failover {
 
         RequestException toException(Safety safety) {
             if (hasLostAttempt && safety != Safety.READ) {
-                return outcomeUnknown(safety);
+                return outcomeUnknown();
             }
             return refusal != null ? RequestException.refused(refusal) : unreachable();
         }
 
-        private RequestException outcomeUnknown(Safety safety) {
+        private RequestException outcomeUnknown() {
             return RequestException.outcomeUnknown("the request was sent, but its outcome is unknown: " + reasons,
-                    safety == Safety.WRITE ? ErrorCode.CHANGE_OUTCOME_UNKNOWN.next() : READ_FIRST);
+                    changesMembers ? ErrorCode.CHANGE_OUTCOME_UNKNOWN.next() : READ_FIRST);
         }
 
         RequestException unreachable() {

@@ -169,4 +169,12 @@ class MembersCommandsTest {
         assertThat(run("members", "remove", "3", "--yes").err()).endsWith(
                 "; check with 'raftctl members' whether the change was made before you repeat it\n");
     }
+
+    @Test
+    void onlyAChangeOfMembersIsCheckedWithTheListOfMembers() {
+        member.hangUp("POST /v1/auth/role/add");
+        Run run = run("role", "add", "app");
+        assertThat(run.status()).isEqualTo(4);
+        assertThat(run.err()).endsWith("; read before you write again\n");
+    }
 }
