@@ -69,7 +69,7 @@ public final class ForwardingClient implements AutoCloseable {
         private static final long serialVersionUID = 1;
     }
 
-    private record Destination(PeerUrl url, boolean isGrpc) {}
+    private record Destination(PeerUrl url, boolean isGrpc, boolean isRead) {}
 
     private final PeerDialer dialer;
     private final Budget responseBytes;
@@ -119,7 +119,7 @@ public final class ForwardingClient implements AutoCloseable {
         if (request.isGrpc()) {
             builder.header("te", "trailers");
         }
-        return clients.computeIfAbsent(new Destination(url, request.isGrpc()), this::client).newCall(builder.build());
+        return clients.computeIfAbsent(new Destination(url, request.isGrpc(), request.isRead()), this::client).newCall(builder.build());
     }
 
     private OkHttpClient client(Destination to) {
@@ -137,7 +137,8 @@ public final class ForwardingClient implements AutoCloseable {
                 .connectionPool(new ConnectionPool(IDLE_CONNECTIONS_MAX, 1, TimeUnit.MINUTES))
                 .connectTimeout(CONNECT_MILLIS, TimeUnit.MILLISECONDS)
                 .pingInterval(PING_SECONDS, TimeUnit.SECONDS)
-                .retryOnConnectionFailure(false)
+                // A restart or a partition leaves dead connections in the pool. Only a read is safe to send again.
+                .retryOnConnectionFailure(to.isRead)
                 .followRedirects(false)
                 .build();
     }

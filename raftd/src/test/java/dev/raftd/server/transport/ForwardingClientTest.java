@@ -1,18 +1,22 @@
 package dev.raftd.server.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.server.memory.Budget;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Scanner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 final class ForwardingClientTest {
@@ -34,5 +38,38 @@ final class ForwardingClientTest {
                 assertThat(in.ioException()).as("the connection ends without a timeout").isNull();
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GET", "DELETE"})
+    void onlyAReadIsRepeatedIfItsPooledConnectionIsBroken(String method) throws Exception {
+        try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ForwardingClient client = new ForwardingClient(new PeerDialer(), new Budget(1))) {
+            port.setSoTimeout(20_000);
+            String url = "http://127.0.0.1:" + port.getLocalPort();
+            var request = new ForwardingClient.PeerRequest(method, "/a", null, new byte[0]);
+            var call = client.send(url, request, Map.of(), 60_000);
+            try (Socket peer = port.accept()) {
+                answer(peer);
+                assertThat(call.get().status()).isEqualTo(204);
+                call = client.send(url, request, Map.of(), 60_000);
+                assertThat(peer.getInputStream().read()).isEqualTo(method.charAt(0));
+            }
+            if (request.isRead()) {
+                try (Socket peer = port.accept()) {
+                    answer(peer);
+                    assertThat(call.get().status()).isEqualTo(204);
+                }
+            } else {
+                assertThatThrownBy(call::get).hasCauseInstanceOf(IOException.class);
+                port.setSoTimeout(1);
+                assertThatThrownBy(port::accept).isInstanceOf(SocketTimeoutException.class);
+            }
+        }
+    }
+
+    private static void answer(Socket peer) throws IOException {
+        assertThat(new Scanner(peer.getInputStream(), StandardCharsets.ISO_8859_1).findWithinHorizon("\r\n\r\n", 0)).isNotNull();
+        peer.getOutputStream().write("HTTP/1.1 204 No Content\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
     }
 }
