@@ -99,7 +99,7 @@ class LeaderProxyTest extends ServerTest {
         assertThat(ask("GET /v1/why?index=7").status()).isEqualTo(200);
         assertThat(requests.calls).containsExactly("why 7");
         leaderPeerPort.close();
-        assertThat(ask("GET /v1/why?index=7&leader=true").body()).contains("leader_unreachable", "does not respond to this member");
+        assertThat(ask("GET /v1/why?index=7&leader=true").body()).contains("leader_unreachable", "cannot connect to the leader");
     }
 
     @Test
