@@ -72,8 +72,7 @@ public enum CauseCode {
     // a copy of another cluster
     SOURCE_FENCED("make sure that the source runs and that the copy has a quorum and reaches it, and the copy clears the fence of an "
             + "unfinished switch by itself; only after stopping all members of the copy for good, run "
-            + "'raftctl -e SOURCE alarm disarm --force' instead ('etcdctl alarm disarm' on a secured etcd), "
-            + "which drops any write that the copy has accepted"),
+            + "'raftctl -e SOURCE alarm disarm' instead ('etcdctl alarm disarm' on a secured etcd), which drops any write that the copy has accepted"),
     COPY_STOPPED("keep its data, and start a new copy in other directories; or run 'raftctl follow promote' if the source is lost"),
     SOURCE_IN_USE("move the remaining clients to this cluster, stop all members of the source, and run 'raftctl follow finish'"),
     COPY_BEHIND("check the source, the network to it and the member's --follow options; the copy retries and catches up by itself"),

@@ -148,7 +148,7 @@ class FollowSwitchCommandTest {
         reports(FollowStatus.SWITCHING, step(60, SwitchStatus.PAUSING, "all equal"), false, null);
         Run run = switchBriefly();
         assertThat(run.status()).isEqualTo(4);
-        assertThat(run.err()).contains("the source may still be fenced", "raftctl -e SOURCE alarm disarm --force");
+        assertThat(run.err()).contains("the source may still be fenced", "raftctl -e SOURCE alarm disarm");
         assertThat(ctl.run("status").out()).contains("copy: switching, of http://source, revision 7, lag unknown; the source is probably");
     }
 
