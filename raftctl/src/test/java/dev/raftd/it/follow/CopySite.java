@@ -108,8 +108,8 @@ final class CopySite implements AutoCloseable {
         return threeCopiesWith(List.of(COPY_ELECTION, follow(sources.toArray(StoreProcess[]::new))));
     }
 
-    List<StoreProcess> threeCopiesThrough(SourceProxy proxy) throws IOException {
-        return threeCopiesWith(List.of(COPY_ELECTION, proxy.follow()));
+    List<StoreProcess> threeCopiesThrough(SourceProxy proxy, String... flags) throws IOException {
+        return threeCopiesWith(List.of(flags(List.of(COPY_ELECTION, proxy.follow()), flags)));
     }
 
     /// Returns once all three vote.

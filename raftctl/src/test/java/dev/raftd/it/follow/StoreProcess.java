@@ -117,6 +117,12 @@ final class StoreProcess {
         useToken(null);
     }
 
+    /// Starts the process with its last flags except one, and does not wait.
+    void launchWithout(String flag) throws IOException {
+        assertThat(flags).contains(flag);
+        launch(flags.stream().filter(other -> !other.equals(flag)).toArray(String[]::new));
+    }
+
     StoreProcess start(String... more) throws IOException {
         launch(more);
         awaitReady();
