@@ -88,7 +88,8 @@ final class SnapshotTransfer {
             return;
         }
         receiver.run(() -> {
-            if (Objects.requireNonNull(inbound).feed(frame) != null) {
+            // the transfer may have ended while the receiver was paused
+            if (!finished && Objects.requireNonNull(inbound).feed(frame) != null) {
                 end(false);
             }
         });

@@ -31,12 +31,7 @@ class SimProcessTest {
         World world = IdleWorlds.starting(1, 3);
         IdleWorlds.runElections(world, 4);
         SimProcess leader = world.leader();
-        for (int i = 0; i < 10 && leader.log().snapshot().metadata().term() < leader.turns().status().term(); i++) {
-            IdleWorlds.put(leader, Bytes.utf8("x".repeat(100_000)));
-            IdleWorlds.runElections(world, 2);
-        }
-        Message snapshot = Message.builder(MessageType.MSG_SNAP).from(leader.id()).to(leader.id() % 3 + 1)
-                .term(leader.turns().status().term()).snapshot(leader.log().snapshot()).build();
+        Message snapshot = snapshotMessage(world, leader);
         assertThat(world.coverage.counts()).doesNotContainKey("snapshot received");
 
         long hopNanos = world.parameters.network().delayNanos() + world.parameters.network().jitterNanos();
@@ -46,5 +41,30 @@ class SimProcessTest {
         }
         assertThat(world.violation()).isNull();
         assertThat(world.coverage.counts()).containsKey("snapshot received");
+    }
+
+    @Test
+    void chunksThatWaitForAPausedMemberAreDroppedOnceTheirTransferHasEnded() {
+        World world = IdleWorlds.starting(1, 3);
+        IdleWorlds.runElections(world, 4);
+        SimProcess leader = world.leader();
+        Message snapshot = snapshotMessage(world, leader);
+
+        leader.transport().send(snapshot);
+        long hopNanos = world.parameters.network().delayNanos() + world.parameters.network().jitterNanos();
+        world.events.run(world.events.nowNanos() + 4 * hopNanos, () -> true);
+        world.nodes.get(snapshot.to()).pause(25 * world.parameters.electionNanos());
+        IdleWorlds.runElections(world, 30);
+        assertThat(world.violation()).isNull();
+        assertThat(world.coverage.counts()).containsKey("snapshot rejected");
+    }
+
+    private static Message snapshotMessage(World world, SimProcess leader) {
+        for (int i = 0; i < 10 && leader.log().snapshot().metadata().term() < leader.turns().status().term(); i++) {
+            IdleWorlds.put(leader, Bytes.utf8("x".repeat(100_000)));
+            IdleWorlds.runElections(world, 2);
+        }
+        return Message.builder(MessageType.MSG_SNAP).from(leader.id()).to(leader.id() % 3 + 1)
+                .term(leader.turns().status().term()).snapshot(leader.log().snapshot()).build();
     }
 }
