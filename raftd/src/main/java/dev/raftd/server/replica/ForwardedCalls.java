@@ -5,6 +5,7 @@ import dev.raftd.server.follow.CopyForwarder;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.Requester;
 import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.lease.LeaseClock.LeaseTime;
 import dev.raftd.server.reply.Failure;
@@ -38,17 +39,39 @@ final class ForwardedCalls {
     void write(Requester requester, Command command, boolean hasRequestId, Reply<CommandResult> reply, Runnable locally) {
         Reply<WriteResult> positioned = reply.after(result -> {
             StoreState now = replica.view().store();
-            reply.ok(new CommandResult(now.appliedIndex(), now.position().term(), result));
+            CommandResult answer = new CommandResult(now.appliedIndex(), now.position().term(), result);
+            if (result instanceof WriteResult.WriteRefused) {
+                confirmRefusal(answer, reply, locally);
+            } else {
+                reply.ok(answer);
+            }
         });
         run(() -> forwarder.get().change(requester, command, hasRequestId), positioned, locally);
     }
 
     @SuppressWarnings("NullAway") // it does not see that the type argument is nullable
     void lease(long id, boolean renews, Reply<@Nullable LeaseTime> reply, Runnable locally) {
-        run(() -> forwarder.get().lease(id, renews), reply.after(
-                lease -> reply
-                        .ok(lease.exists() ? new LeaseTime(id, lease.grantedSeconds(), Math.max(0, lease.remainingSeconds())) : null)),
-                locally);
+        run(() -> forwarder.get().lease(id, renews), reply.after(lease -> {
+            LeaseTime time = lease.exists() ? new LeaseTime(id, lease.grantedSeconds(), Math.max(0, lease.remainingSeconds())) : null;
+            if (time != null && time.remainingSeconds() > 0) {
+                reply.ok(time);
+            } else {
+                confirmRefusal(time, reply, locally);
+            }
+        }), locally);
+    }
+
+    /// If this cluster has taken over during the call, it may have a lease or key that the source lacks, so it must answer itself. The
+    /// ReadIndex covers a takeover that this member has not applied yet.
+    private <T> void confirmRefusal(T refusal, Reply<T> reply, Runnable locally) {
+        replica.requests().read(false, reply.after((StoreView view) -> {
+            view.close();
+            if (replica.view().store().isCopy()) {
+                reply.ok(refusal);
+            } else {
+                locally.run();
+            }
+        }));
     }
 
     private <T> void run(Supplier<Optional<Result<T>>> call, Reply<T> reply, Runnable locally) {

@@ -35,6 +35,8 @@ final class SimSource implements SourceMember.Dialer {
         DOWN,
         /// Its calls time out, and its watches stay open without events, for ever.
         SILENT,
+        /// Its calls succeed just before they would time out.
+        STALLED,
         /// It has been replaced by a member of another cluster.
         FOREIGN,
         /// Its hash is wrong.
@@ -79,7 +81,7 @@ final class SimSource implements SourceMember.Dialer {
     }
 
     void set(String url, MemberCondition condition) {
-        if (conditions.put(url, condition) != condition && condition != MemberCondition.WELL) {
+        if (conditions.put(url, condition) != condition && condition != MemberCondition.WELL && condition != MemberCondition.STALLED) {
             world.coverage.hit("source member: " + condition);
             epochs.merge(url, 1, Integer::sum);
         }
@@ -110,7 +112,8 @@ final class SimSource implements SourceMember.Dialer {
 
         /// The source changes both before and after it computes an answer.
         private <T> T call(Function<StoreView, T> answer) throws SourceException {
-            sleep.accept(condition(url) == MemberCondition.SILENT ? TIMEOUT_NANOS : random.scaled(100_000, DELAY_NANOS_MAX));
+            boolean hangs = condition(url) == MemberCondition.SILENT || condition(url) == MemberCondition.STALLED;
+            sleep.accept(hangs ? TIMEOUT_NANOS : random.scaled(100_000, DELAY_NANOS_MAX));
             if (condition(url) == MemberCondition.DOWN || condition(url) == MemberCondition.SILENT) {
                 throw new SourceException(condition(url) == MemberCondition.DOWN ? SourceFault.CLOSED : SourceFault.UNREACHABLE,
                         url + " does not answer");
