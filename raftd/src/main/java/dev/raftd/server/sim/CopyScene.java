@@ -29,6 +29,7 @@ final class CopyScene {
     final SimCopy copy;
     final SimSource source;
     final SeededRandom random;
+    private int healings;
 
     private CopyScene(RepairWorld world) {
         this.world = world;
@@ -86,7 +87,19 @@ final class CopyScene {
         }
     }
 
+    /// Cuts off the present leaders, unless the network is healed first.
+    void separateLeadersAfter(long nanos) {
+        List<RepairMachine> machines = leaders().map(leader -> leader.machine).toList();
+        int healingsBefore = healings;
+        world.events.after(nanos, () -> {
+            if (healings == healingsBefore) {
+                machines.forEach(world::separate);
+            }
+        });
+    }
+
     void healNetwork() {
+        healings++;
         world.separated.clear();
         world.loseMessages(0);
     }

@@ -17,7 +17,6 @@ import dev.raftd.server.kv.SwitchAttempt.SwitchStep;
 import dev.raftd.server.kv.SwitchAttempt;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.sim.SimSource.MemberCondition;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -158,8 +157,7 @@ public final class SwitchSimulation {
     /// The takeover may then be committed without its leader knowing.
     private void isolateLeaderSoon() {
         source.onLastAnswer = () -> {};
-        List<String> leaders = scene.leaders().map(leader -> leader.machine.url).toList();
-        scene.world.events.after(random.scaled(100_000, 10 * RunParameters.MILLIS), () -> scene.world.separated.addAll(leaders));
+        scene.separateLeadersAfter(random.scaled(100_000, 10 * RunParameters.MILLIS));
     }
 
     private void runUntil(BooleanSupplier condition) {

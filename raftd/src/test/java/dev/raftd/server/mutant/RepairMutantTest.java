@@ -74,24 +74,24 @@ class RepairMutantTest {
             Map.entry("promotesWithoutAdvancing", new Expected("PROMOTION", 1)));
 
     private static final Map<String, Expected> EXPECTED_OF_SWITCH = Map.ofEntries(
-            Map.entry("takesOverWithoutAFence", new Expected("ONE_WRITER", 46)),
+            Map.entry("takesOverWithoutAFence", new Expected("ONE_WRITER", 64)),
             Map.entry("ignoresAnotherFence", new Expected("ONE_WRITER", 25)),
             Map.entry("trustsOneMember", new Expected("COMPLETE", 1)),
             Map.entry("skipsTheLastLeases", new Expected("COMPLETE", 5)),
             Map.entry("skipsTheLastCompaction", new Expected("COMPLETE", 5)),
             Map.entry("clearsTheFenceBeforeTheAbort", new Expected("ONE_WRITER", 23)),
             Map.entry("clearsEveryOwnFence", new Expected("ONE_WRITER", 1)),
-            Map.entry("overlooksALateFence", new Expected("UNDONE", 136)),
+            Map.entry("overlooksALateFence", new Expected("UNDONE", 22)),
             Map.entry("waitsForTheOldLeader", new Expected("UNDONE", 22)),
             Map.entry("overlooksOtherClients", new Expected("REFUSES", 1)),
-            Map.entry("repeatsAnUnknownWrite", new Expected("AT_MOST_ONCE", 12)),
+            Map.entry("repeatsAnUnknownWrite", new Expected("AT_MOST_ONCE", 21)),
             Map.entry("answersBeforeTheCopyHasIt", new Expected("NO_LOST_WRITE", 1)),
             Map.entry("compactsAheadOfTheCopy", new Expected("NEEDLESS_STOP", 3)),
             Map.entry("expiresInheritedLeases", new Expected("LEASE_KEPT", 1)),
             Map.entry("takesSilenceForAStop", new Expected("LEASE_KEPT", 31)),
             Map.entry("finishesWithoutNewTime", new Expected("LEASE_KEPT", 8)),
             Map.entry("trustsAListedFence", new Expected("FENCED_AGAIN", 16)),
-            Map.entry("ignoresNewUsers", new Expected("COMPLETE", 27)));
+            Map.entry("ignoresNewUsers", new Expected("COMPLETE", 41)));
 
     private static final Map<String, Expected> EXPECTED_OF_STARTS = Map.ofEntries(
             Map.entry("foundsAgainOnAnEmptyVolume", new Expected("ID_REUSED", 48)),

@@ -19,6 +19,22 @@ final class CopySceneTest {
     }
 
     @Test
+    void healingTheNetworkCancelsAPlannedPartition() {
+        SimulationResult result = CopyScene.run(1, scene -> () -> {
+            scene.healCopy();
+            scene.separateLeadersAfter(1);
+            scene.healNetwork();
+            scene.pass(RepairWorld.SECOND);
+            assertThat(scene.world.separated).isEmpty();
+
+            scene.separateLeadersAfter(1);
+            scene.pass(RepairWorld.SECOND);
+            assertThat(scene.world.separated).hasSize(1);
+        });
+        assertThat(result.violation()).isNull();
+    }
+
+    @Test
     void aRequestThatADeposedLeaderLosesIsRepeated() {
         SimulationResult result = CopyScene.run(1, scene -> () -> {
             scene.healCopy();
