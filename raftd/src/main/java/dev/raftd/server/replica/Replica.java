@@ -19,8 +19,8 @@ import dev.raftd.server.inspect.Inspector;
 import dev.raftd.server.inspect.Instruments;
 import dev.raftd.server.inspect.Observation;
 import dev.raftd.server.inspect.ObservedMember;
-import dev.raftd.server.journey.JourneyRecorder.DurableBatch;
 import dev.raftd.server.journey.JourneyRecorder;
+import dev.raftd.server.journey.JourneyRecorder.DurableBatch;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.MemberInfo;
 import dev.raftd.server.kv.StoreState;
@@ -100,6 +100,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     final LogWriter writer;
     final StoredValues values;
     private final DiskMaintenance maintenance;
+    final SnapshotGate gate;
     final RawNode raft;
     final ReadyProcessor processor;
     final Node node;
@@ -155,7 +156,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         PeerAlarms peerAlarms = new PeerAlarms(self, config.timing().tickMillis(), instruments.alarms(), stored.verdicts(), environment);
         inbox = new Inbox(self, config.timing().electionTicks(), counters, peerAlarms, journeys);
         comparison = new StateComparison(config.self(), this::view, hashes, instruments.alarms(), stored.verdicts(), this::stateDiffers);
-        SnapshotGate gate = new SnapshotGate(log, start.conf());
+        gate = new SnapshotGate(log, start.conf());
         raft = core.rawNode(instruments.recorder(), gate, store.appliedIndex(), bootstrap.founders());
         committedAtStartup = raft.basicStatus().commit();
         transport = new CountingTransport(environment.transport.apply(this), instruments.traffic());

@@ -198,12 +198,19 @@ public record ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming ti
     public record FlowControl(int inflightMessages, long messageBytes, long uncommittedBytes, long inflightBytes, long pendingBytes) {
         /// Enough for ten requests of the usual maximum size.
         private static final long PENDING_BYTES_MIN = 16 << 20;
+        /// With their headers, entries of this size usually take one read of a segment.
+        private static final long BACKLOG_STEP_BYTES_MAX = 192 << 10;
         /// Limits only the number of unacknowledged MsgApps, not their size.
         public FlowControl(int inflightMessages, long messageBytes, long uncommittedBytes) {
             this(inflightMessages, messageBytes, uncommittedBytes, 0, Math.max(PENDING_BYTES_MIN, uncommittedBytes / 2));
         }
 
-        /// Takes the limits from a plan. A leader reads a whole window from its log at once when a member catches up.
+        /// How much a leader reads in one turn for the members that catch up.
+        public long backlogStepBytes() {
+            return Math.min(messageBytes, BACKLOG_STEP_BYTES_MAX);
+        }
+
+        /// Takes the limits from a plan.
         public FlowControl within(MemoryPlan plan) {
             return new FlowControl(inflightMessages, messageBytes, plan.bytes(MemoryPlan.Share.UNCOMMITTED_ENTRIES),
                     plan.bytes(MemoryPlan.Share.CATCH_UP) / 2, plan.bytes(MemoryPlan.Share.WAITING_WRITE_BYTES));

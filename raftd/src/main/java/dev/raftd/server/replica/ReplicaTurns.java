@@ -114,6 +114,11 @@ public final class ReplicaTurns {
         return raft.entries(lo, hi, Long.MAX_VALUE);
     }
 
+    /// The total payload of the entries that the core has read from the stable log.
+    public long readLogBytes() {
+        return replica.gate.readBytes();
+    }
+
     /// The state of the last published store.
     public StoreState store() {
         return replica.view().store();

@@ -18,6 +18,7 @@ final class SnapshotGate implements Storage {
     private ConfState conf;
     private boolean snapshotRequested;
     private boolean withheld;
+    private long readBytes;
 
     /// @param conf the configuration of the store with which the member starts
     SnapshotGate(Storage log, ConfState conf) {
@@ -76,7 +77,16 @@ final class SnapshotGate implements Storage {
 
     @Override
     public @Nullable List<Entry> entries(long lo, long hi, long sizeBytesMax) {
-        return log.entries(lo, hi, sizeBytesMax);
+        List<Entry> entries = log.entries(lo, hi, sizeBytesMax);
+        for (int i = 0; entries != null && i < entries.size(); i++) {
+            readBytes += entries.get(i).data().length;
+        }
+        return entries;
+    }
+
+    /// The total payload that [#entries] has returned.
+    long readBytes() {
+        return readBytes;
     }
 
     @Override

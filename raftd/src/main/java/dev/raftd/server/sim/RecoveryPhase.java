@@ -24,12 +24,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// The last phase of a run. First, a quorum is healed and must serve requests. Then all members are healed and must converge. Finally,
-/// a fault is injected into one member, and the others must not be affected. [FailoverCheck] precedes that fault.
+/// a fault is injected into one member, and the others must not be affected. [FailoverCheck] and [CatchUpCheck] precede that fault.
 final class RecoveryPhase {
     private static final int TIMEOUT_ELECTIONS = 60;
     private static final int REGULAR_LOOKS = 30;
     private static final int FAULT_ELECTIONS = 12;
     private static final int COMPACTED_CHANGES = 3;
+    private static final int BACKLOG_WRITES_MAX = 100;
     /// The longest TTL among the leases that expire during a run, measured on the slowest clock.
     private static final long LEASE_NANOS_MAX = 4_000_000_000L;
 
@@ -73,6 +74,9 @@ final class RecoveryPhase {
             testFailover(nodes);
         }
         if (!world.events.isStopped()) {
+            testCatchUp(nodes);
+        }
+        if (!world.events.isStopped()) {
             testMemberFault(nodes);
         }
         if (!world.events.isStopped()) {
@@ -101,17 +105,21 @@ final class RecoveryPhase {
     private void compactNewChanges() {
         SimProcess leader = world.leader();
         if (leader != null) {
-            Bytes key = Bytes.utf8("compacted");
             for (int i = 0; i < COMPACTED_CHANGES; i++) {
-                Operation put = new Operation.Put(key, Bytes.utf8("" + i));
-                // the second operation distinguishes this from the clients' writes, whose history is checked
-                Write write = new Write(List.of(), List.of(put, RangeQuery.of(KeyRange.of(key)).countOnly()), List.of());
+                Write write = uncheckedPut("compacted", "" + i);
                 leader.requests().write(world.users.root(), write, null, (Result<CommandResult> answer) -> {});
             }
             Command compact = new Command.Compact(leader.turns().store().revision() + COMPACTED_CHANGES);
             leader.requests().write(world.users.root(), compact, null, (Result<CommandResult> answer) -> {});
             leader.wakeLoop();
         }
+    }
+
+    /// The second operation distinguishes this from the clients' writes, whose history is checked.
+    static Write uncheckedPut(String name, String value) {
+        Bytes key = Bytes.utf8(name);
+        return new Write(List.of(), List.of(new Operation.Put(key, Bytes.utf8(value)), RangeQuery.of(KeyRange.of(key)).countOnly()),
+                List.of());
     }
 
     private void awaitWatchers() {
@@ -179,6 +187,21 @@ final class RecoveryPhase {
         }
     }
 
+    private void testCatchUp(List<SimNode> nodes) {
+        SimProcess leader = world.leader();
+        if (leader == null || !nodes.stream().allMatch(RecoveryPhase::isHealthy)) {
+            return;
+        }
+        ConfState conf = world.rules.stores.configuration();
+        List<SimNode> followers = members(nodes).stream().filter(this::isUpToDate).map(SimProcess::node)
+                .filter(node -> node != leader.node() && MemberFault.isTolerable(conf, node, nodes)).toList();
+        if (!followers.isEmpty()) {
+            new CatchUpCheck(world, leader, random.pick(followers)).run(this, random.pick(List.of(CatchUpCheck.Absence.values())),
+                    random.pick(List.of(CatchUpCheck.Slowness.values())), (int) random.scaled(5, BACKLOG_WRITES_MAX));
+            healAndVerify("catch-up", nodes, 1);
+        }
+    }
+
     /// Injects a fault into one member. The others must keep serving, and the faulty member must catch up afterwards.
     private void testMemberFault(List<SimNode> nodes) {
         List<SimNode> healthy = nodes.stream().filter(RecoveryPhase::isHealthy).toList();
@@ -238,15 +261,16 @@ final class RecoveryPhase {
         return world.events.isStopped() ? "" : remaining;
     }
 
-    /// Like [#await], but starts again while the lag has shrunk by an entry per election timeout. The narrowest flow control sends one entry per
-    /// round trip, so no fixed time is enough for every backlog.
+    /// Like [#await], but starts again while the lag shrinks at half of the rate of the narrowest flow control, which sends one entry per
+    /// round trip. No fixed time is enough for every backlog.
     String awaitWhileCatchingUp(LongSupplier lag, Supplier<String> problem) {
+        long entriesMin = TIMEOUT_ELECTIONS * world.parameters.electionNanos() / (2 * world.parameters.appendNanos());
         String remaining;
         long before;
         do {
             before = lag.getAsLong();
             remaining = await(problem);
-        } while (!remaining.isEmpty() && before - lag.getAsLong() >= TIMEOUT_ELECTIONS);
+        } while (!remaining.isEmpty() && before - lag.getAsLong() >= entriesMin);
         return remaining;
     }
 

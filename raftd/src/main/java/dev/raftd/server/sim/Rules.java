@@ -2,6 +2,7 @@ package dev.raftd.server.sim;
 
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the checks at the right times; each group of invariants has its own class.
 final class Rules {
@@ -9,6 +10,9 @@ final class Rules {
     final LogRules logs;
     final DurabilityRules durability;
     final StoreRules stores;
+    /// The check that is running, if any.
+    @Nullable
+    CatchUpCheck catchUp;
     private final ElectionRules elections;
     private final LongMap leaderHeardNanos = new LongMap();
 
@@ -84,6 +88,9 @@ final class Rules {
     void sending(SimProcess process, Message m) {
         durability.sending(process, m);
         elections.sending(process, m);
+        if (catchUp != null) {
+            catchUp.sending(m);
+        }
     }
 
     void powerCut(SimNode node) {

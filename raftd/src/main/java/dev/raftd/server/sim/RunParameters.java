@@ -90,6 +90,11 @@ record RunParameters(int members, long tickMillis, int electionTicks, ReplicaCon
         return electionTicks * tickMillis * MILLIS;
     }
 
+    /// The average time from sending an append to its acknowledgement, without faults.
+    long appendNanos() {
+        return 2 * (network.delayNanos + network.jitterNanos) + disk.syncNanos;
+    }
+
     /// Duration of the fault phase.
     long faultNanos(SimOptions options) {
         return Math.min(ELECTIONS_MAX * electionNanos(), options.faultMillis() * electionNanos() / 1_000);

@@ -284,7 +284,7 @@ final class SimProcess {
         }
         boolean more;
         try {
-            more = turns.loop(localNanos());
+            more = loop();
             inspectIfDue();
         } catch (SimDisk.Crash gone) {
             return;
@@ -295,6 +295,16 @@ final class SimProcess {
         observe(() -> world.rules.afterLoop(this));
         wakeWriter();
         loopAt(more ? world.events.nowNanos() + 1_000 : node.worldNanos(turns.nextTurnNanos()));
+    }
+
+    private boolean loop() {
+        long applied = turns().store().appliedIndex();
+        long readBytes = turns().readLogBytes();
+        boolean more = turns().loop(localNanos());
+        if (world.rules.catchUp != null && turns().store().appliedIndex() == applied) {
+            world.rules.catchUp.readInTurn(this, turns().readLogBytes() - readBytes);
+        }
+        return more;
     }
 
     /// Inspects the member after its first turn and then regularly, to find crashes in the status and in the diagnosis.

@@ -80,15 +80,15 @@ class RulesTest {
     }
 
     @Test
-    void aLongBacklogGetsMoreTimeOnlyWhileItShrinks() {
+    void aLongBacklogGetsMoreTimeOnlyWhileItShrinksWithEachRoundTrip() {
         World world = new World(1, SimOptions.DEFAULT);
         RecoveryPhase phase = new RecoveryPhase(world, new Nemesis(world), List.of(), List.of());
         long election = world.parameters.electionNanos();
-        LongSupplier shrinking = () -> 1_000 - 5 * world.events.nowNanos() / election;
+        LongSupplier shrinking = () -> (200 * election - world.events.nowNanos()) / world.parameters.appendNanos();
         assertThat(phase.awaitWhileCatchingUp(shrinking, () -> shrinking.getAsLong() > 0 ? "behind" : "")).isEmpty();
 
         long startNanos = world.events.nowNanos();
-        assertThat(phase.awaitWhileCatchingUp(() -> 1_000 - world.events.nowNanos() / election / 2, () -> "behind")).isEqualTo("behind");
+        assertThat(phase.awaitWhileCatchingUp(() -> 1_000_000 + shrinking.getAsLong() / 3, () -> "behind")).isEqualTo("behind");
         assertThat(world.events.nowNanos() - startNanos).isEqualTo(60 * election);
     }
 }
