@@ -105,7 +105,7 @@ final class Leader implements Role {
     public StepResult step(Message m) {
         return switch (m.type()) {
             case MSG_HUP -> ignoreHup();
-            case MSG_BEAT -> beat();
+            case MSG_BEAT -> handleBeat(m);
             case MSG_CHECK_QUORUM -> checkQuorum();
             case MSG_PROP -> propose(m.entries(), m.from());
             case MSG_READ_INDEX -> read(m);
@@ -156,9 +156,22 @@ final class Leader implements Role {
         }
     }
 
-    private StepResult beat() {
-        replication.broadcastHeartbeat(reads.context());
+    /// A MsgBeat that names a peer stands for [RawNode#sendBacklog], so that the message types stay those of etcd.
+    private StepResult handleBeat(Message m) {
+        Progress pr = raft.tracker.progress(m.from());
+        if (pr != null && replication.isPaced()) {
+            replication.sendBacklog(m.from(), pr);
+        } else {
+            beat();
+        }
         return StepResult.DONE;
+    }
+
+    private void beat() {
+        replication.broadcastHeartbeat(reads.context());
+        if (replication.isPaced()) {
+            replication.broadcastProbe();
+        }
     }
 
     /// Steps down if no quorum has responded since the last check: this leader can no longer commit, and may already have been replaced.
@@ -368,10 +381,13 @@ final class Leader implements Role {
             return StepResult.DONE;
         }
         pr.recentActive(true);
-        pr.msgAppFlowPaused(false);
-        // Sends an append even if it is empty: all appends in flight may have been lost, and a lost probe must be repeated.
-        if (pr.match() < raftLog.lastIndex() || pr.state() == ProgressState.PROBE) {
-            replication.sendAppend(m.from(), pr);
+        // Every read causes a heartbeat, so a paced leader repeats its probes by the clock instead.
+        if (!replication.isPaced()) {
+            pr.msgAppFlowPaused(false);
+            // Sends an append even if it is empty: all appends in flight may have been lost, and a lost probe must be repeated.
+            if (pr.match() < raftLog.lastIndex() || pr.state() == ProgressState.PROBE) {
+                replication.sendAppend(m.from(), pr);
+            }
         }
         reads.acknowledge(m.from(), m.context());
         answerConfirmed();

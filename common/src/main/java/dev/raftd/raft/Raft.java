@@ -2,8 +2,8 @@ package dev.raftd.raft;
 
 import dev.raftd.Invariant;
 import dev.raftd.InvariantError;
-import dev.raftd.confchange.Changer.Changed;
 import dev.raftd.confchange.Changer;
+import dev.raftd.confchange.Changer.Changed;
 import dev.raftd.confchange.ConfChangeException;
 import dev.raftd.confchange.Restore;
 import dev.raftd.quorum.NodeIds;
@@ -37,6 +37,8 @@ final class Raft {
     final ProgressTracker tracker;
     final Outbox out;
     TraceSink trace = TraceSink.NONE;
+    /// See [RawNode#paceBacklogs]; 0 for etcd's behaviour.
+    long backlogStepBytes;
 
     long term;
     private long vote;

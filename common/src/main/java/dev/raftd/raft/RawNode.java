@@ -85,6 +85,27 @@ public final class RawNode {
                 new EntryId(lastEntryTerm, lastEntryIndex), appendedSnapshot, committedEntries));
     }
 
+    /// Lets the application decide when a leader reads the entries that a lagging peer needs from [Storage]. By default, as in etcd, a leader
+    /// reads a whole window at once, and reads its probe again for every heartbeat response. After this call, it sends only unstable entries
+    /// by itself, and repeats its probes without entries, once per heartbeat interval. The application must call [#sendBacklog] for each peer.
+    ///
+    /// This setting belongs to the configuration: call it before [#observe], and again on a node that was [#resumed].
+    ///
+    /// @param stepBytes maximum size of the entries that one call of [#sendBacklog] sends, but at least one entry; 0 for the default behaviour
+    /// @throws IllegalArgumentException if it is negative
+    public void paceBacklogs(long stepBytes) {
+        Invariant.check(observer == InputObserver.NONE, "paceBacklogs must be called before observe");
+        if (stepBytes < 0) {
+            throw new IllegalArgumentException("stepBytes must not be negative, but is " + stepBytes);
+        }
+        raft.backlogStepBytes = stepBytes;
+    }
+
+    /// The argument of [#paceBacklogs]; 0 by default.
+    public long backlogStepBytes() {
+        return raft.backlogStepBytes;
+    }
+
     /// Sets the observer of all further inputs. Call [#bootstrap] first.
     public void observe(InputObserver newObserver) {
         observer = newObserver;
@@ -215,6 +236,18 @@ public final class RawNode {
 
     private static StepResult refused(Refusal refusal) {
         return new Refused(refusal, refusal.toString());
+    }
+
+    /// Whether this node leads, and a peer with room in its window waits for [#sendBacklog].
+    public boolean canSendBacklog(long peer) {
+        return raft.role() instanceof Leader leader && leader.replication.canSendBacklog(peer);
+    }
+
+    /// Sends one append with the next entries that a peer lacks; see [#paceBacklogs]. Has no effect unless [#canSendBacklog].
+    public void sendBacklog(long peer) {
+        if (canSendBacklog(peer)) {
+            request(Message.builder(MessageType.MSG_BEAT).from(peer));
+        }
     }
 
     /// Reports that the last message to a node could not be delivered.

@@ -63,30 +63,90 @@ final class Replication {
         }
     }
 
-    /// Sends as many entries as fit in one message, starting at `next`. Sends a snapshot instead if they have been compacted.
+    /// See [RawNode#paceBacklogs].
+    boolean isPaced() {
+        return raft.backlogStepBytes > 0;
+    }
+
+    boolean canSendBacklog(long peer) {
+        Progress pr = raft.tracker.progress(peer);
+        return isPaced() && peer != raft.id && pr != null && pr.state() == ProgressState.REPLICATE && !pr.isPaused()
+                && !pr.inflights().full() && pr.next() < raftLog.unstable.offset() && pr.next() >= raftLog.firstIndex();
+    }
+
+    void sendBacklog(long peer, Progress pr) {
+        if (canSendBacklog(peer)) {
+            maybeSendEntries(peer, pr, false, Math.min(raft.backlogStepBytes, raft.config.maxSizePerMsg()));
+        }
+    }
+
+    /// Probes every peer that may lack entries, because the appends in flight, or their responses, may have been lost.
+    void broadcastProbe() {
+        ProgressMap progress = raft.tracker.progress();
+        for (int i = 0; i < progress.size(); i++) {
+            Progress pr = progress.at(i);
+            boolean isDue = switch (pr.state()) {
+                case PROBE -> true;
+                case REPLICATE -> pr.match() < raftLog.lastIndex();
+                case SNAPSHOT -> false;
+            };
+            if (isDue && progress.ids().at(i) != raft.id) {
+                sendProbe(progress.ids().at(i), pr);
+            }
+        }
+    }
+
+    /// Asks whether the peer's log matches up to `next`, with an empty append. Sends a snapshot if that entry has been compacted.
+    private void sendProbe(long peer, Progress pr) {
+        long prevTerm = raftLog.term(pr.next() - 1);
+        // first, so that a snapshot that is not available is requested again only with the next probe
+        if (pr.state() == ProgressState.PROBE) {
+            pr.msgAppFlowPaused(true);
+        }
+        if (prevTerm < 0) {
+            maybeSendSnapshot(peer, pr);
+        } else {
+            send(peer, pr, prevTerm, List.of());
+        }
+    }
+
     private boolean maybeSendAppend(long peer, Progress pr, boolean sendIfEmpty) {
+        if (!isPaced() || pr.next() >= raftLog.unstable.offset()) {
+            return maybeSendEntries(peer, pr, sendIfEmpty, raft.config.maxSizePerMsg());
+        }
+        if (pr.state() == ProgressState.PROBE && !pr.isPaused()) {
+            sendProbe(peer, pr);
+        }
+        return false;
+    }
+
+    /// Sends as many entries as fit in one message, starting at `next`. Sends a snapshot instead if they have been compacted.
+    private boolean maybeSendEntries(long peer, Progress pr, boolean sendIfEmpty, long sizeBytesMax) {
         if (pr.isPaused()) {
             return false;
         }
-        long prevIndex = pr.next() - 1;
-        long prevTerm = raftLog.term(prevIndex);
+        long prevTerm = raftLog.term(pr.next() - 1);
         if (prevTerm < 0) {
             return maybeSendSnapshot(peer, pr); // compacted
         }
         // With a full window, send an empty append anyway: if everything in flight was lost, its rejection restarts replication.
         boolean full = pr.state() == ProgressState.REPLICATE && pr.inflights().full();
-        List<Entry> entries = full ? List.of() : raftLog.entriesFrom(pr.next(), raft.config.maxSizePerMsg());
+        List<Entry> entries = full ? List.of() : raftLog.entriesFrom(pr.next(), sizeBytesMax);
         if ((entries == null || entries.isEmpty()) && !sendIfEmpty) {
             return false;
         }
         if (entries == null) {
             return maybeSendSnapshot(peer, pr);
         }
-        raft.send(raft.messageTo(peer, MessageType.MSG_APP).index(prevIndex).logTerm(prevTerm).entries(entries)
+        send(peer, pr, prevTerm, entries);
+        return true;
+    }
+
+    private void send(long peer, Progress pr, long prevTerm, List<Entry> entries) {
+        raft.send(raft.messageTo(peer, MessageType.MSG_APP).index(pr.next() - 1).logTerm(prevTerm).entries(entries)
                 .commit(raftLog.committed()));
         pr.sentEntries(entries.size(), Entries.payloadBytes(entries));
         pr.sentCommit(raftLog.committed());
-        return true;
     }
 
     private boolean maybeSendSnapshot(long peer, Progress pr) {

@@ -80,7 +80,7 @@ public final class FlightRecorder implements InputObserver {
     /// Starts recording the node.
     public void attach(RawNode recorded, Config nodeConfig) {
         node = recorded;
-        preamble = RecordingFormat.preamble(config.origin(), nodeConfig);
+        preamble = RecordingFormat.preamble(config.origin(), nodeConfig, recorded.backlogStepBytes());
         recorded.observe(this);
         startChunk();
     }

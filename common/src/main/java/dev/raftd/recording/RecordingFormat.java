@@ -11,7 +11,9 @@ import java.util.zip.CRC32C;
 public final class RecordingFormat {
     static final byte[] MAGIC = "RAFTREC1".getBytes(StandardCharsets.US_ASCII);
     /// Format version; increment it when the encoding of the header, checkpoints or events changes.
-    static final int VERSION = 1;
+    static final int VERSION = 2;
+    /// Lacks the step for backlogs. A node that does not pace them is recorded in this version, which earlier releases can replay.
+    private static final int UNPACED_VERSION = 1;
     static final int FRAME_HEADER_BYTES = 9;
     static final int HEADER = 'H';
     static final int CHECKPOINT = 'C';
@@ -43,13 +45,16 @@ public final class RecordingFormat {
     }
 
     /// The start of a file: magic number and header.
-    static byte[] preamble(RecorderConfig.Origin origin, Config config) {
+    static byte[] preamble(RecorderConfig.Origin origin, Config config, long backlogStepBytes) {
         ByteWriter out = new ByteWriter(256);
-        out.number(VERSION);
+        out.number(backlogStepBytes == 0 ? UNPACED_VERSION : VERSION);
         out.number(origin.node());
         out.text(origin.cluster());
         out.text(origin.build());
         write(config, out);
+        if (backlogStepBytes != 0) {
+            out.number(backlogStepBytes);
+        }
         byte[] frame = frame(HEADER, out.toBytes());
         ByteWriter all = new ByteWriter(MAGIC.length + frame.length);
         all.raw(MAGIC);
@@ -87,7 +92,7 @@ public final class RecordingFormat {
 
     /// The serializable part of a [Config].
     record RecordedConfig(long id, int electionTick, int heartbeatTick, boolean async, RecordedSizes sizes, RecordedElections elections,
-            ReadOnlyOption reads, RecordedProposals proposals) {
+            ReadOnlyOption reads, RecordedProposals proposals, long backlogStepBytes) {
         Config config(Storage storage, ElectionTimeouts timeouts) {
             return Config.builder(id, storage, timeouts).electionTick(electionTick).heartbeatTick(heartbeatTick)
                     .asyncStorageWrites(async).maxSizePerMsg(sizes.message).maxCommittedSizePerReady(sizes.committed)
@@ -107,14 +112,17 @@ public final class RecordingFormat {
 
     static Header header(ByteReader in) throws RecordingException {
         long version = in.number();
-        if (version != VERSION) {
-            throw in.invalid("unsupported recording version " + version + "; this program supports version " + VERSION);
+        if (version != VERSION && version != UNPACED_VERSION) {
+            throw in.invalid("unsupported recording version " + version + "; this program supports versions up to " + VERSION);
         }
         RecorderConfig.Origin origin = new RecorderConfig.Origin(in.number(), in.text(), in.text());
         RecordedConfig settings = new RecordedConfig(in.number(), in.intNumber(), in.intNumber(), in.flag(),
                 new RecordedSizes(in.number(), in.number(), in.number(), in.intNumber(), in.number()),
                 new RecordedElections(in.flag(), in.flag()), in.constant(ReadOnlyOption.values()),
-                new RecordedProposals(in.flag(), in.flag(), in.flag()));
+                new RecordedProposals(in.flag(), in.flag(), in.flag()), version == UNPACED_VERSION ? 0 : in.number());
+        if (settings.backlogStepBytes < 0) {
+            throw in.invalid("invalid configuration: the step for backlogs is " + settings.backlogStepBytes);
+        }
         try {
             settings.config(new ReplayStorage(), ticks -> ticks);
         } catch (IllegalArgumentException e) {

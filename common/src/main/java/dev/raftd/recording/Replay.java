@@ -75,12 +75,18 @@ public final class Replay {
         return seq >= recording.lastSeq();
     }
 
+    private RawNode resumed(NodeImage image) {
+        RawNode resumed = RawNode.resumed(config, image);
+        resumed.paceBacklogs(recording.settings().backlogStepBytes());
+        resumed.trace(trace);
+        return resumed;
+    }
+
     private RawNode openSection(int index) throws RecordingException {
         Recording.Section s = recording.sections().get(index);
         NodeImage image = image(s);
         storage.startSection(s.bounds(), image.log().unstable().entries());
-        RawNode opened = RawNode.resumed(config, image);
-        opened.trace(trace);
+        RawNode opened = resumed(image);
         section = index;
         events = new EventReader(recording, s);
         applying = new ArrayDeque<>();
@@ -252,8 +258,7 @@ public final class Replay {
         }
         ReplayPosition state = nearest.getValue();
         storage.restore(state.storage);
-        node = RawNode.resumed(config, state.image);
-        node.trace(trace);
+        node = resumed(state.image);
         applying = new ArrayDeque<>(state.applying);
         seq = nearest.getKey();
         last = state.step;

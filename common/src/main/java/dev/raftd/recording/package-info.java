@@ -7,7 +7,8 @@
 /// A file starts with the eight bytes `RAFTREC1`, followed by frames. Each frame has a u32 length, a u32 CRC32C of the type and body, a u8
 /// type and the body. All u32 values are little-endian. The frame types are:
 ///
-///     H  version, node, cluster, build, configuration        once, first
+///     H  version, node, cluster, build, configuration;       once, first
+///        from version 2, the step for backlogs
 ///     C  previous sequence number, time, first and last      starts a section, which can be replayed on its own
 ///        storage index, NodeImage
 ///     E  records: u32 length, u8 RecordKind, content         any number

@@ -58,6 +58,7 @@ record CoreFactory(ReplicaConfig config, LongSupplier nanoTime) {
                 .maxSizePerMsg(limits.flow().messageBytes()).maxUncommittedEntriesSize(limits.flow().uncommittedBytes())
                 .maxInflightMsgs(limits.flow().inflightMessages()).maxInflightBytes(limits.flow().inflightBytes()).build();
         RawNode node = new RawNode(core);
+        node.paceBacklogs(limits.flow().backlogStepBytes());
         if (isFirstStart && !bootstrap.isEmpty()) {
             node.bootstrap(bootstrap);
         }

@@ -28,6 +28,11 @@ final class CountingTransport implements Transport {
     }
 
     @Override
+    public boolean isBusy(long peer) {
+        return transport.isBusy(peer);
+    }
+
+    @Override
     public void probe(long peer, Runnable refused) {
         transport.probe(peer, refused);
     }

@@ -23,6 +23,11 @@ public interface Transport {
     /// MsgSnap is sent on a separate connection, together with the snapshot file that its metadata identifies.
     void send(Message message);
 
+    /// Whether so much is queued for a member that entries which can wait should not be sent yet.
+    default boolean isBusy(long peer) {
+        return false;
+    }
+
     /// Opens a connection to a member's peer port and closes it again. Runs `refused`, on any thread, only if the port is closed.
     default void probe(long peer, Runnable refused) {}
 

@@ -2,7 +2,8 @@ package dev.raftd.server.sim;
 
 import dev.raftd.raftpb.Message;
 import dev.raftd.server.transport.MemoryPort;
-import java.util.ArrayDeque;
+import dev.raftd.server.transport.SendQueue;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A process's outgoing link to one peer. Like the daemon's link, it has a bounded queue and reconnects when its connection breaks.
@@ -21,7 +22,7 @@ final class SimLink {
     private final MemoryPort port;
     private final long peer;
     private final SimNet.Path path;
-    private final ArrayDeque<Message> queue = new ArrayDeque<>();
+    private final SendQueue queue;
     private SimLinkState state = SimLinkState.DOWN;
     private @Nullable SimConnection connection;
     private @Nullable SimConnection previous;
@@ -39,6 +40,7 @@ final class SimLink {
         this.port = port;
         this.peer = peer;
         path = world.net.path(from.id(), peer);
+        queue = new SendQueue(world.parameters.network().queueMessages(), Long.MAX_VALUE);
     }
 
     @Nullable
@@ -56,13 +58,16 @@ final class SimLink {
     }
 
     void send(Message m) {
-        if (state == SimLinkState.DOWN || dropsMessages || queue.size() >= world.parameters.network().queueMessages()) {
+        if (state == SimLinkState.DOWN || dropsMessages || !queue.offer(m)) {
             world.coverage.hit("message dropped by its sender");
             from.transport().unreachable(peer);
             return;
         }
-        queue.add(m);
         pump();
+    }
+
+    boolean isBusy() {
+        return queue.isBusy();
     }
 
     /// Sends queued messages as fast as the receiver reads.
@@ -71,14 +76,14 @@ final class SimLink {
         if (state != SimLinkState.UP || current == null || current.isBroken()) {
             return;
         }
-        while (!queue.isEmpty() && current.inFlight() < FRAMES_IN_FLIGHT_MAX) {
-            current.send(port.frame(queue.remove()));
+        while (queue.size() > 0 && current.inFlight() < FRAMES_IN_FLIGHT_MAX) {
+            current.send(port.frame(Objects.requireNonNull(queue.poll()).message()));
         }
         checkSilence();
     }
 
     private void delivered() {
-        if (!queue.isEmpty() && !isClosed()) {
+        if (queue.size() > 0 && !isClosed()) {
             pump();
         }
     }
@@ -105,6 +110,7 @@ final class SimLink {
             return;
         }
         state = SimLinkState.CONNECTING;
+        queue.accept();
         int attemptId = ++attempt;
         MemoryPort.Hello hello = port.hello(peer);
         path.travel(() -> arrive(hello, attemptId));
@@ -180,7 +186,7 @@ final class SimLink {
         world.trace.line(from.id(), "has no connection to member " + peer);
         previous = connection == null ? previous : connection;
         connection = null;
-        queue.clear();
+        queue.refuse();
         from.transport().unreachable(peer);
         long backoff = world.parameters.tickMillis() * RunParameters.MILLIS << Math.min(failures++, BACKOFF_DOUBLINGS_MAX);
         world.events.after(backoff, () -> {
@@ -210,7 +216,7 @@ final class SimLink {
 
     void close() {
         closed = true;
-        queue.clear();
+        queue.refuse();
         if (connection != null) {
             connection.fail();
         }

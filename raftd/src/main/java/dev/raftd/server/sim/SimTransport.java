@@ -101,6 +101,12 @@ final class SimTransport implements Transport, ClusterView {
     }
 
     @Override
+    public boolean isBusy(long peer) {
+        SimLink link = links.get(peer);
+        return link != null && link.isBusy();
+    }
+
+    @Override
     public void probe(long peer, Runnable refused) {
         SimNet.Path path = world.net.path(process.id(), peer);
         path.travel(() -> {

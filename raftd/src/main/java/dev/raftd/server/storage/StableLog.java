@@ -257,13 +257,13 @@ final class StableLog {
             this.sizeBytesMax = sizeBytesMax;
         }
 
-        /// Returns false if the entry exceeds the limit.
+        /// Returns false if no further entry fits, so that the next one need not be read.
         boolean add(Entry entry) {
             sizeBytes += Codec.sizeOf(entry);
-            full = sizeBytes > sizeBytesMax && !entries.isEmpty();
-            if (!full) {
+            if (sizeBytes <= sizeBytesMax || entries.isEmpty()) {
                 entries.add(entry);
             }
+            full = sizeBytes >= sizeBytesMax;
             return !full;
         }
 

@@ -158,6 +158,12 @@ public final class HttpTransport implements Transport, AutoCloseable {
     }
 
     @Override
+    public boolean isBusy(long peer) {
+        PeerLink link = links.get(peer);
+        return link != null && link.isBusy();
+    }
+
+    @Override
     public void probe(long peer, Runnable refused) {
         PeerLink link = links.get(peer);
         if (link != null) {

@@ -113,6 +113,10 @@ final class PeerLink {
         context.receiver().unreachable(context.peer());
     }
 
+    boolean isBusy() {
+        return queue.isBusy();
+    }
+
     private void flush() {
         StreamWriter current = writer;
         if (current != null) {
