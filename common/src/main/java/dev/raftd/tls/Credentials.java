@@ -1,5 +1,6 @@
 package dev.raftd.tls;
 
+import java.math.BigInteger;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.Principal;
@@ -7,6 +8,8 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAPrivateCrtKey;
+import java.security.interfaces.RSAPublicKey;
 import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
@@ -32,6 +35,11 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
 
     /// Whether the public key verifies a signature of the private key.
     public static boolean matches(PrivateKey key, PublicKey publicKey) {
+        if (key instanceof RSAPrivateCrtKey rsa && publicKey instanceof RSAPublicKey other && key.getAlgorithm().equals("RSA")
+                && publicKey.getAlgorithm().equals("RSA")) {
+            return rsa.getModulus().equals(other.getModulus()) && rsa.getPublicExponent().equals(other.getPublicExponent())
+                    && isConsistent(rsa);
+        }
         try {
             Signature signature = Signature.getInstance(signatureAlgorithm(key));
             signature.initSign(key);
@@ -41,6 +49,19 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
         } catch (GeneralSecurityException e) {
             return false;
         }
+    }
+
+    /// Finds a damaged key without signing, which is slow at the start of a process (RFC 8017, section 3.2).
+    private static boolean isConsistent(RSAPrivateCrtKey key) {
+        BigInteger p = key.getPrimeP();
+        BigInteger q = key.getPrimeQ();
+        return p.multiply(q).equals(key.getModulus()) && areInverse(q, key.getCrtCoefficient(), p)
+                && areInverse(key.getPublicExponent(), key.getPrimeExponentP(), p.subtract(BigInteger.ONE))
+                && areInverse(key.getPublicExponent(), key.getPrimeExponentQ(), q.subtract(BigInteger.ONE));
+    }
+
+    private static boolean areInverse(BigInteger a, BigInteger b, BigInteger modulus) {
+        return modulus.signum() > 0 && a.multiply(b).mod(modulus).equals(BigInteger.ONE);
     }
 
     static String signatureAlgorithm(PrivateKey key) {

@@ -186,8 +186,8 @@ public final class Raftd implements StartHost.Attempt {
     @Override
     public synchronized void serve() {
         if (stopReason == null) {
-            requireNonNull(tasks).ports().clients().accept();
-            LOG.info("serving client traffic");
+            requireNonNull(tasks).ports().clients().acceptHttp();
+            LOG.info("serving HTTP requests; gRPC clients wait until this member has caught up");
             tasks.startServing();
         }
     }

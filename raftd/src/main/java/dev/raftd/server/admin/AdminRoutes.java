@@ -27,7 +27,7 @@ public final class AdminRoutes {
         InspectEndpoint inspect = new InspectEndpoint(gate, config.limits(), context.metrics());
         JourneyEndpoint journeys = new JourneyEndpoint(config.id(), gate, new JourneyClient(config, gate));
         SnapshotEndpoint snapshots = new SnapshotEndpoint(gate, counts.snapshotsMax(), Thread::startVirtualThread);
-        HealthEndpoint health = new HealthEndpoint(config.id(), gate, registry, context.departure());
+        HealthEndpoint health = new HealthEndpoint(config.id(), gate, registry, context.arrival(), context.departure());
         ClientsEndpoint clients = new ClientsEndpoint(config, gate);
         List<Route> routes = new ArrayList<>(List.of(
                 Route.get(Paths.STATUS, "status", Access.IDENTITY, inspect::status),

@@ -5,6 +5,7 @@ import dev.raftd.api.DrainResponse;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.server.gate.Caller;
 import dev.raftd.server.gate.Gate;
+import dev.raftd.server.http.Arrival;
 import dev.raftd.server.http.BadRequestException;
 import dev.raftd.server.http.ClientRequest;
 import dev.raftd.server.http.Departure;
@@ -35,6 +36,7 @@ final class HealthEndpoint {
     private static final int UNAVAILABLE = 503;
     private static final String EXCLUDE = "exclude";
     private static final String CORRUPT = "alarm activated: CORRUPT";
+    private static final String ARRIVING = "the member is still catching up after its start; if that lasts, see 'raftctl why'";
     private static final int METRICS_BYTES = 256 << 10;
 
     /// What `/livez` and `/readyz` check.
@@ -63,9 +65,11 @@ final class HealthEndpoint {
     private final Gate gate;
     private final PrometheusRegistry registry;
     private final EtcdMetrics etcdMetrics;
+    private final Arrival arrival;
     private final Departure departure;
 
-    HealthEndpoint(long self, Gate gate, PrometheusRegistry registry, Departure departure) {
+    HealthEndpoint(long self, Gate gate, PrometheusRegistry registry, Arrival arrival, Departure departure) {
+        this.arrival = arrival;
         this.departure = departure;
         this.gate = gate;
         this.registry = registry;
@@ -144,6 +148,20 @@ final class HealthEndpoint {
     /// @param ok     receives the alarms that clients raised
     /// @param failed receives the reason why the store cannot be read
     private void read(Caller caller, boolean serializable, Consumer<List<StoreAlarm>> ok, Consumer<String> failed) {
+        if (serializable || gate.notServingReason() != null) {
+            readNow(caller, serializable, ok, failed);
+            return;
+        }
+        arrival.isComplete(isComplete -> {
+            if (isComplete) {
+                readNow(caller, false, ok, failed);
+            } else {
+                failed.accept(gate.expectsLeader() ? ARRIVING : "the member has no leader; see 'raftctl why'");
+            }
+        });
+    }
+
+    private void readNow(Caller caller, boolean serializable, Consumer<List<StoreAlarm>> ok, Consumer<String> failed) {
         gate.maintenance().checkRead(caller, serializable, result -> {
             switch (result) {
                 case Result.Ok<List<StoreAlarm>>(List<StoreAlarm> raised) -> ok.accept(raised);

@@ -65,7 +65,6 @@ final class GrpcConnection extends Http2ConnectionHandler {
     private final Http2Connection.PropertyKey callKey;
     private final Http2Connection.PropertyKey httpKey;
     private final @Nullable String limitError;
-    private final Runnable onClosed;
     private final Consumer<Channel> serveHttp;
     private final UnreadResponses unreadResponses;
     private @Nullable ChannelHandlerContext ctx;
@@ -86,7 +85,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     private @Nullable Thread waker;
     private final Object lock = new Object();
 
-    private GrpcConnection(GrpcServer grpc, Caller caller, @Nullable String limitError, Runnable onClosed, Consumer<Channel> serveHttp,
+    private GrpcConnection(GrpcServer grpc, Caller caller, @Nullable String limitError, Consumer<Channel> serveHttp,
             Http2ConnectionDecoder decoder,
             Http2ConnectionEncoder encoder, Http2Settings settings) {
         super(decoder, encoder, settings);
@@ -94,7 +93,6 @@ final class GrpcConnection extends Http2ConnectionHandler {
         server = grpc.context();
         this.caller = caller;
         this.limitError = limitError;
-        this.onClosed = onClosed;
         this.serveHttp = serveHttp;
         unreadResponses = new UnreadResponses(server.largeResponses(), () -> context().executor().execute(this::abort));
         callKey = encoder.connection().newKey();
@@ -122,28 +120,23 @@ final class GrpcConnection extends Http2ConnectionHandler {
     }
 
     /// @param limitError the error message if a connection limit is exceeded, otherwise null
-    /// @param onClosed   called once when the connection is closed
     /// @param serveHttp  serves the streams that are no gRPC calls
-    static GrpcConnection create(GrpcServer grpc, Caller caller, @Nullable String limitError, Runnable onClosed,
-            Consumer<Channel> serveHttp) {
-        return new ConnectionBuilder(grpc, caller, limitError, onClosed, serveHttp).build();
+    static GrpcConnection create(GrpcServer grpc, Caller caller, @Nullable String limitError, Consumer<Channel> serveHttp) {
+        return new ConnectionBuilder(grpc, caller, limitError, serveHttp).build();
     }
 
     private static final class ConnectionBuilder extends AbstractHttp2ConnectionHandlerBuilder<GrpcConnection, ConnectionBuilder> {
         private final GrpcServer grpc;
         private final Caller caller;
         private final @Nullable String limitError;
-        private final Runnable onClosed;
         private final Consumer<Channel> serveHttp;
         private @Nullable UnreadResponses unreadResponses;
 
-        private ConnectionBuilder(GrpcServer grpc, Caller caller, @Nullable String limitError, Runnable onClosed,
-                Consumer<Channel> serveHttp) {
+        private ConnectionBuilder(GrpcServer grpc, Caller caller, @Nullable String limitError, Consumer<Channel> serveHttp) {
             this.grpc = grpc;
             this.caller = caller;
             ServerContext server = grpc.context();
             this.limitError = limitError;
-            this.onClosed = onClosed;
             this.serveHttp = serveHttp;
             connection(fairConnection());
             initialSettings(Http2Settings.defaultSettings()
@@ -178,7 +171,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
         @Override
         protected GrpcConnection build(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings settings) {
-            GrpcConnection connection = new GrpcConnection(grpc, caller, limitError, onClosed, serveHttp, decoder, encoder, settings);
+            GrpcConnection connection = new GrpcConnection(grpc, caller, limitError, serveHttp, decoder, encoder, settings);
             unreadResponses = connection.unreadResponses;
             frameListener(connection.new Frames());
             return connection;
@@ -234,7 +227,6 @@ final class GrpcConnection extends Http2ConnectionHandler {
         if (tickTask != null) {
             tickTask.cancel(false);
             tickTask = null;
-            onClosed.run();
         }
         super.channelInactive(c);
     }

@@ -6,6 +6,7 @@ import dev.raftd.server.http.Route;
 import dev.raftd.server.http.ServerContext;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.handler.codec.http2.Http2Headers;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;
 import java.util.Map;
@@ -51,8 +52,13 @@ public final class GrpcServer implements ClientServer.Http2 {
     }
 
     @Override
-    public ChannelHandler connection(Caller caller, @Nullable String limitError, Runnable onClosed, Consumer<Channel> serveHttp) {
-        return GrpcConnection.create(this, caller, limitError, onClosed, serveHttp);
+    public ChannelHandler connection(Caller caller, @Nullable String limitError, Consumer<Channel> serveHttp) {
+        return GrpcConnection.create(this, caller, limitError, serveHttp);
+    }
+
+    @Override
+    public boolean isCall(Http2Headers headers) {
+        return GrpcHeaders.isGrpc(headers);
     }
 
     @Override

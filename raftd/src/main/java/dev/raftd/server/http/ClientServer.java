@@ -19,6 +19,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.Socket;
@@ -43,9 +44,11 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
     /// Serves the connections that start with the preface of HTTP/2.
     public interface Http2 {
         /// @param limitError the error message if a connection limit is exceeded, otherwise null
-        /// @param onClosed   called once when the connection is closed
         /// @param serveHttp  serves a stream that is no gRPC call, as a channel with one decoded request
-        ChannelHandler connection(Caller caller, @Nullable String limitError, Runnable onClosed, Consumer<Channel> serveHttp);
+        ChannelHandler connection(Caller caller, @Nullable String limitError, Consumer<Channel> serveHttp);
+
+        /// Whether the headers start a gRPC call.
+        boolean isCall(Http2Headers headers);
 
         /// Tells the client of a connection to send new calls elsewhere. Called on its event loop, also for other protocols.
         void announceShutdown(Channel channel);
@@ -123,12 +126,36 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
 
     /// Opens a client's connection that no other process can use.
     public Socket connectPrivately() throws IOException {
+        takeCalls();
         return Listeners.connectPrivately(loops, channel -> serve(channel, ListenerRole.CLIENTS));
     }
 
     /// Starts serving clients on all bound addresses.
     public void accept() {
+        takeCalls();
+        completeArrival();
+        acceptHttp();
+    }
+
+    /// Like [#accept], but gRPC clients wait for [#takeCalls], and health checks fail until [#completeArrival].
+    public void acceptHttp() {
         listeners.accept();
+    }
+
+    /// Serves gRPC clients, including those that are waiting. Does not block.
+    public void takeCalls() {
+        context.arrival().takeCalls();
+        if (!context.draining().get()) {
+            channels.forEach(channel -> channel.eventLoop().execute(() -> HeldConnection.release(channel)));
+        }
+    }
+
+    public boolean takesCalls() {
+        return context.arrival().takesCalls();
+    }
+
+    public void completeArrival() {
+        context.arrival().complete();
     }
 
     @Override
@@ -150,14 +177,21 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
             }
             String limitError = connection.limitError();
             Runnable releaseSlot = connection.detach();
+            channel.closeFuture().addListener(_ -> releaseSlot.run());
+            ctx.pipeline().remove(connection);
             ctx.pipeline().remove(decoder);
             ctx.pipeline().remove(encoder);
             // gRPC has no use for a half-closed connection, and would keep its calls
             channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
-            ctx.pipeline().replace(connection, null, http2.connection(caller, limitError, releaseSlot, stream -> {
+            Runnable serveHttp2 = () -> channel.pipeline().addLast(http2.connection(caller, limitError, stream -> {
                 stream.pipeline().addLast(new ClientConnection(context, byRole.get(role), caller, decoder));
                 channels.add(stream);
             }));
+            if (takesCalls() || role != ListenerRole.CLIENTS || limitError != null) {
+                serveHttp2.run();
+            } else {
+                ctx.pipeline().addLast(new HeldConnection(http2::isCall, serveHttp2));
+            }
         }), decoder, encoder, connection);
         channels.add(channel);
     }
@@ -200,6 +234,8 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         ClientConnection connection = channel.pipeline().get(ClientConnection.class);
         if (connection != null) {
             connection.drain();
+        } else if (channel.pipeline().get(HeldConnection.class) != null) {
+            channel.close();
         } else {
             http2.drain(channel);
         }

@@ -11,12 +11,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 ///
 /// @param draining set when the server starts to shut down
 public record ServerContext(HttpConfig config, Gate gate, HttpMetrics metrics, ConnectionLimits connectionLimits,
-        LargeResponses largeResponses, AtomicBoolean draining, Departure departure) {
+        LargeResponses largeResponses, AtomicBoolean draining, Arrival arrival, Departure departure) {
 
     /// @param registry receives the port's metrics
     public ServerContext(HttpConfig config, Gate gate, PrometheusRegistry registry) {
         this(config, gate, new HttpMetrics(registry), new ConnectionLimits(config.limits(), gate.budgets()),
                 new LargeResponses(gate.budgets(), config.limits().sizes().bufferedBytesMax()), new AtomicBoolean(),
-                new Departure(System::nanoTime));
+                new Arrival(), new Departure(System::nanoTime));
     }
 }

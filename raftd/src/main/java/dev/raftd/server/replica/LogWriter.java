@@ -9,8 +9,8 @@ import dev.raftd.raftpb.MessageType;
 import dev.raftd.raftpb.Snapshot;
 import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.inspect.Counters;
-import dev.raftd.server.journey.JourneyRecorder.DurableBatch;
 import dev.raftd.server.journey.JourneyRecorder;
+import dev.raftd.server.journey.JourneyRecorder.DurableBatch;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.storage.SegmentedLog;
 import dev.raftd.server.storage.StorageException;
@@ -586,10 +586,6 @@ final class LogWriter {
         } finally {
             setBusy(false);
         }
-    }
-
-    boolean isPreallocating() {
-        return preparing.get();
     }
 
     /// Creates the space reserve first, then the spare segments; entries could not use the reserved space anyway.

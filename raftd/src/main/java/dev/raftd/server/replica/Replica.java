@@ -519,12 +519,13 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     public boolean isReady() {
         MemberView now = processor.view();
         MemberInfo me = now.store().members().get(config.self().id());
-        return now.leader() != 0 && me != null && config.clientUrls().equals(me.clientUrls()) && !me.plannedRole().willBePromoted();
+        return now.leader() != 0 && me != null && isPublished() && !me.plannedRole().willBePromoted();
     }
 
-    /// Whether the reserve or a spare segment is being written.
-    public boolean isPreallocating() {
-        return writer.isPreallocating();
+    /// Whether the store has the client URLs of this process.
+    public boolean isPublished() {
+        MemberInfo me = processor.view().store().members().get(self);
+        return me != null && config.clientUrls().equals(me.clientUrls());
     }
 
     public long leader() {

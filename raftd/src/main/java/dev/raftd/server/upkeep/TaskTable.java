@@ -3,7 +3,6 @@ package dev.raftd.server.upkeep;
 import static dev.raftd.server.task.Task.NEVER;
 import static java.util.stream.Collectors.joining;
 
-import com.sun.management.OperatingSystemMXBean;
 import dev.raftd.MemberIds;
 import dev.raftd.api.IncidentsResponse.Incident;
 import dev.raftd.quorum.MajorityConfig;
@@ -16,6 +15,7 @@ import dev.raftd.server.http.ClientServer;
 import dev.raftd.server.inspect.Alarms;
 import dev.raftd.server.inspect.HistoryFiles;
 import dev.raftd.server.inspect.Inspector;
+import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.net.EventLoops;
 import dev.raftd.server.process.G1Collector;
@@ -27,6 +27,7 @@ import dev.raftd.server.replica.AddressKeeper;
 import dev.raftd.server.replica.DirectoryWatch;
 import dev.raftd.server.replica.FatalHandler;
 import dev.raftd.server.replica.Replica;
+import dev.raftd.server.reply.Result;
 import dev.raftd.server.settings.Address;
 import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.statecheck.StateCheck;
@@ -39,10 +40,10 @@ import dev.raftd.server.transport.PeerDialer;
 import dev.raftd.server.transport.ProcessNotice;
 import dev.raftd.why.CauseCode;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
     private static final String TIMER = "timer";
     /// The thread for tasks that wait for other members.
     private static final String CHECKS = "hash-check";
+    private static final String OPENING = "the readiness check";
     private static final String SAVING = "saving the history";
     private static final String STARTING_COPY = "the start of the copy";
 
@@ -122,10 +124,9 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
 
     /// Adds the tasks of a member that serves clients.
     public void startServing() {
-        long startNanos = System.nanoTime();
-        StartWork work = new StartWork();
+        Readiness readiness = new Readiness(tasks.now(), config.process().readyTimeout().toMillis(), this::read);
         tasks.start(List.of(Task.of("the report to systemd", TIMER, 0, SECOND, () -> ServiceManager.status(status())),
-                member.addresses.task(), new Task("the readiness check", TIMER, 0, () -> reportReady(startNanos, work))));
+                member.addresses.task(), new Task(OPENING, TIMER, 0, () -> openToClients(readiness))));
     }
 
     /// Archives the last entries, if the target accepts them in time. Call it while the member still leads.
@@ -218,33 +219,53 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
             String need = voters == 0 ? "" : ", which needs a quorum of " + MajorityConfig.quorum(voters) + " of " + voters + " voters";
             return "waiting for a leader" + need + "; see 'raftctl why'" + alarms;
         }
+        if (!ports.clients.takesCalls()) {
+            return "catching up with the cluster" + alarms;
+        }
         if (view.leads()) {
             return "serving as the leader" + alarms;
         }
         return (view.isVoter(config.id()) ? "serving as a follower of " : "learning from ") + MemberIds.member(view.leader()) + alarms;
     }
 
-    private static long cpuMillis() {
-        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime() / 1_000_000;
+    private CompletableFuture<Result<?>> read() {
+        CompletableFuture<Result<?>> answer = new CompletableFuture<>();
+        member.replica.requests().read(false, result -> {
+            answer.complete(result);
+            if (result instanceof Result.Ok<StoreView>(StoreView view)) {
+                view.close();
+                tasks.wake(OPENING);
+            }
+        });
+        return answer;
     }
 
-    /// Logs once that this member can serve all requests. Programs that start members wait for this line.
-    ///
-    /// @param startNanos when the member began to serve clients
-    private long reportReady(long startNanos, StartWork work) {
-        long timeoutNanos = config.process().readyTimeout().toNanos();
-        boolean timedOut = timeoutNanos > 0 && System.nanoTime() - startNanos > timeoutNanos;
-        boolean isReady = member.replica.isReady() && work.isOver(tasks.now(), cpuMillis(), member.replica.isPreallocating());
-        if (!isReady && !timedOut) {
-            return READY_CHECK_MILLIS;
+    private long openToClients(Readiness readiness) {
+        Replica replica = member.replica;
+        long leader = replica.leader();
+        boolean hasLeader = leader != 0 && ports.peers.links().stream().noneMatch(link -> link.peer() == leader && !link.connected());
+        var facts = new Readiness.Facts(hasLeader, replica.isPublished(), replica.isReady(), replica.requests().notServingReason() != null);
+        for (Readiness.Milestone milestone : readiness.advance(tasks.now(), facts)) {
+            switch (milestone) {
+                case TAKES_CALLS -> {
+                    ports.clients.takeCalls();
+                    LOG.info("serving client traffic");
+                }
+                case HEALTHY -> ports.clients.completeArrival();
+                case READY -> reportReady(hasLeader && facts.isReady());
+            }
         }
-        if (!member.replica.isReady()) {
+        return readiness.isOver() ? NEVER : READY_CHECK_MILLIS;
+    }
+
+    /// Programs that start members wait for this line.
+    private void reportReady(boolean servesAll) {
+        if (!servesAll) {
             // the text up to the semicolon is etcd's; test suites look for it
             LOG.warn("startEtcd: timed out waiting for the ready notification; until there is a leader, only serializable reads succeed");
         }
         LOG.info("ready to serve client requests");
         ServiceManager.status(status());
         ServiceManager.notify("READY=1");
-        return NEVER;
     }
 }
