@@ -3,7 +3,10 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -12,12 +15,25 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Trains the AOT caches of a distribution: raftctl runs commands on a cluster, and it and member 1 write their caches when they exit.
+/// Member 1 is trained in its second process, so that the cache has the code of a restart. It uses TLS and clear text.
 /// Without a cache, a program only starts more slowly, so a failed training prints a line but does not fail the build.
 final class Training implements AutoCloseable {
     private static final int START_SECONDS_MAX = 60;
     private static final int RUN_SECONDS_MAX = 120;
     private static final String READY = "ready to serve client requests";
-    /// The output of `version` shows that all commands have run.
+    /// The output of `version` shows that all commands before it have run.
+    private static final String VERSION = "(?m)^raftctl [0-9]";
+    private static final String PASSWORD = "training";
+    private static final String KEYTOOL = "-genkeypair -alias ca -keyalg RSA -keysize 2048 -sigalg SHA256withRSA -dname CN=training"
+            + " -validity 3650 -ext bc:c -ext san=ip:127.0.0.1 -keystore ca.p12 -storepass " + PASSWORD;
+    private static final String MEMBER = "etcd --peers 1=%s,2=%s,3=%s --snapshot-log-size 12MiB --cert-file ca.crt --key-file ca.key"
+            + " --trusted-ca-file ca.crt --client-cert-auth --peer-cert-file peer.crt --peer-key-file peer.key"
+            + " --peer-trusted-ca-file ca.crt --listen-client ";
+    /// `bench get` first writes its keys. That leaves a snapshot, an index file and a log to replay.
+    private static final String FILL = """
+            bench get --grpc --keep --keys 2400 --size 8192 --clients 32 --warmup 1ms --duration 100ms
+            version
+            """;
     private static final String COMMANDS = """
             put training-key value
             get training-key
@@ -45,7 +61,7 @@ final class Training implements AutoCloseable {
     /// The JVM's defaults, because the cache has profiles only for the methods that the training has optimized.
     private static final String EAGER = " -XX:Tier2InvokeNotifyFreqLog=11 -XX:Tier2BackedgeNotifyFreqLog=14";
     /// Clients, rounds and keys of the load that resembles Kubernetes.
-    private static final String TYPICAL = "32 4 25";
+    private static final String TYPICAL = "16 6 25";
     /// The programs that only take part leave the processor to the trained ones. The runtime's own class archive needs full headers.
     private static final String UNTRAINED = "-XX:TieredStopAtLevel=1 -XX:-BytecodeVerificationRemote -XX:-UseCompactObjectHeaders";
 
@@ -62,21 +78,31 @@ final class Training implements AutoCloseable {
     }
 
     void run() throws IOException, InterruptedException {
-        List<String> urls = freeUrls(6);
-        String member = "start --peers 1=%s,2=%s,3=%s --listen-client ".formatted(urls.get(3), urls.get(4), urls.get(5));
-        Run raftd = start("raftd", trained("raftd") + EAGER, member + urls.get(0) + " --id 1");
-        Run second = start("raftd", UNTRAINED, member + urls.get(1) + " --id 2");
-        Run third = start("raftd", UNTRAINED, member + urls.get(2) + " --id 3");
+        createCertificates();
+        List<String> urls = freeUrls(7);
+        String secureUrl = secure(urls.get(6));
+        String member = MEMBER.formatted(secure(urls.get(3)), secure(urls.get(4)), urls.get(5));
+        String first = member + urls.get(0) + "," + secureUrl + " --id 1 --name m1";
+        Run founder = start("raftd", UNTRAINED, first);
+        Run second = start("raftd", UNTRAINED, member + urls.get(1) + " --id 2 --name m2");
+        Run third = start("raftd", UNTRAINED, member + urls.get(2) + " --id 3 --name m3");
         Run raftctl = start("raftctl", trained("raftctl"), "-e " + String.join(",", urls.subList(0, 3)));
         Run load = start("raftctl", UNTRAINED, "-e " + urls.get(0));
-        awaitOutput(raftd, READY);
+        awaitOutput(founder, READY);
         awaitOutput(second, READY);
         awaitOutput(third, READY);
+        type(load, FILL);
+        awaitOutput(load, VERSION);
         type(raftctl, COMMANDS);
-        awaitOutput(raftctl, "(?m)^raftctl [0-9]");
+        awaitOutput(raftctl, VERSION);
+        awaitOutput(founder, "saved the snapshot");
+        founder.process.destroy();
+        finish(founder, "raftd");
+        Run raftd = start("raftd", trained("raftd") + EAGER, first);
+        awaitOutput(raftd, READY);
         type(load, LOAD);
         finish(load, "raftd");
-        finish(typicalCalls(urls.get(0)), "raftd");
+        finish(typicalCalls(secureUrl), "raftd");
         // Writing a cache takes one processor, so both are written together, and after the load.
         System.out.println("Writing the caches");
         List.of(raftd, second, third).forEach(run -> run.process.destroy());
@@ -99,12 +125,40 @@ final class Training implements AutoCloseable {
         return start(command, Map.of(program.toUpperCase(Locale.ROOT) + "_JAVA_OPTS", javaOptions));
     }
 
+    /// Member 1 uses both usual kinds of keys: it serves clients with the RSA key of the CA, and peers with an ECDSA key.
+    private void createCertificates() throws IOException, InterruptedException {
+        finish(runtimeTool("keytool", KEYTOOL), "raftd");
+        try {
+            KeyStore store = KeyStore.getInstance(work.resolve("ca.p12").toFile(), PASSWORD.toCharArray());
+            writePem("ca.crt", "CERTIFICATE", store.getCertificate("ca").getEncoded());
+            writePem("ca.key", "PRIVATE KEY", store.getKey("ca", PASSWORD.toCharArray()).getEncoded());
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            System.out.println("raftd may start slower: its AOT training has no certificate: " + e.getMessage());
+        }
+        finish(start("raftd", UNTRAINED, "certs --dir . --member peer=127.0.0.1"), "raftd");
+    }
+
+    private void writePem(String file, String label, byte[] der) throws IOException {
+        Files.writeString(work.resolve(file),
+                "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder().encodeToString(der) + "\n-----END " + label + "-----\n");
+    }
+
+    private static String secure(String url) {
+        return url.replace("http:", "https:");
+    }
+
     /// Transactions and watches, which `raftctl bench` does not send.
     private Run typicalCalls(String url) throws IOException {
-        List<String> command = new ArrayList<>(List.of(bin.resolveSibling("runtime/bin/java").toString(), "-XX:TieredStopAtLevel=1", "-cp",
-                bin.resolveSibling("lib/raftd.jar").toString()));
-        command.addAll(List.of(("dev.raftd.server.TypicalCalls " + URI.create(url).getPort() + " " + TYPICAL).split(" ")));
-        return start(command, Map.of());
+        String tls = "-Djavax.net.ssl.keyStore=ca.p12 -Djavax.net.ssl.keyStorePassword=" + PASSWORD
+                + " -Djavax.net.ssl.trustStore=ca.p12 -Djavax.net.ssl.trustStorePassword=" + PASSWORD;
+        return runtimeTool("java",
+                "-XX:TieredStopAtLevel=1 " + tls + " dev.raftd.server.TypicalCalls " + URI.create(url).getPort() + " " + TYPICAL);
+    }
+
+    private Run runtimeTool(String name, String arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(bin.resolveSibling("runtime/bin/" + name).toString()));
+        command.addAll(List.of(arguments.split(" ")));
+        return start(command, Map.of("CLASSPATH", bin.resolveSibling("lib/raftd.jar").toString()));
     }
 
     private Run start(List<String> command, Map<String, String> variables) throws IOException {
@@ -112,7 +166,7 @@ final class Training implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command).directory(work.toFile()).redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         // the builder's variables may name the data, a user or certificates of another cluster
-        builder.environment().keySet().removeIf(name -> name.matches("(RAFTD|RAFTCTL|ETCDCTL)_.*"));
+        builder.environment().keySet().removeIf(name -> name.matches("(RAFTD|RAFTCTL|ETCD|ETCDCTL)_.*"));
         builder.environment().putAll(variables);
         processes.add(builder.start());
         return new Run(processes.getLast(), log);

@@ -1,13 +1,13 @@
 package dev.raftd.why;
 
 import dev.raftd.MemberIds;
+import dev.raftd.api.Evidence;
 import dev.raftd.api.Evidence.Lag;
 import dev.raftd.api.Evidence.LeaderEvidence;
 import dev.raftd.api.Evidence.Link;
-import dev.raftd.api.Evidence;
+import dev.raftd.api.StatusResponse;
 import dev.raftd.api.StatusResponse.PeerStatus;
 import dev.raftd.api.StatusResponse.RaftLogStatus;
-import dev.raftd.api.StatusResponse;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import java.util.List;
 import java.util.Optional;
@@ -183,7 +183,8 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
     /// A new connection carried a heartbeat and its response, but went silent after the first append. This happens when the
     /// network drops large packets.
     private Optional<Cause> stuckProbe(Evidence e) {
-        boolean isProbed = progress(e.id()).filter(p -> p.state().equals("StateProbe")).isPresent();
+        // an empty probe passes, so the first entries may already be in the window
+        boolean isProbed = progress(e.id()).filter(p -> p.state().equals("StateProbe") || p.inflights() > 0).isPresent();
         long reconnectedMillis = ClusterState.link(leader, e.id()).filter(link -> link.connected() && link.breaks() > 0)
                 .map(Link::sinceMillis).orElse(0L);
         boolean fellSilent = state.heardAgoMillis(e, leader.id())

@@ -54,7 +54,6 @@ public final class Raftd implements StartHost.Attempt {
     private final @Nullable SelfRepair repair;
     private final Consumer<String> onListening;
     private final ProcessExit exit;
-    private final Rehearsal rehearsal;
     /// Guarded by this once the threads run, like the next field.
     private final ResourceStack started = new ResourceStack();
     /// Stores why the member stops, while it still owns the data directory. Null until then.
@@ -70,8 +69,7 @@ public final class Raftd implements StartHost.Attempt {
 
     private record Loaded(MemberFiles files, MemberParts parts, HistoryFiles history) {}
 
-    private Raftd(RealHost host, ClusterConfig cluster, @Nullable SelfRepair repair, Consumer<String> onListening, Rehearsal rehearsal) {
-        this.rehearsal = rehearsal;
+    private Raftd(RealHost host, ClusterConfig cluster, @Nullable SelfRepair repair, Consumer<String> onListening) {
         this.host = host;
         this.repair = repair;
         this.onListening = onListening;
@@ -83,9 +81,7 @@ public final class Raftd implements StartHost.Attempt {
     ///
     /// @param onListening receives a status line to print once the ports are open
     public static int run(RealHost host, Consumer<String> onListening) throws Exception {
-        Rehearsal rehearsal = new Rehearsal();
-        host.whileListening(rehearsal);
-        new StartRun(host.settings(), host, (cluster, repair) -> new Raftd(host, cluster, repair, onListening, rehearsal)).run();
+        new StartRun(host.settings(), host, (cluster, repair) -> new Raftd(host, cluster, repair, onListening)).run();
         new CountDownLatch(1).await();
         return ExitStatus.OK;
     }
@@ -122,7 +118,6 @@ public final class Raftd implements StartHost.Attempt {
 
     @Override
     public StoreState load(Bootstrap bootstrap) {
-        rehearsal.run();
         Opened data = requireNonNull(opened);
         MemberFiles files = MemberFiles.start(data.dir, data.recovered, new SecureRandom()::nextLong, data.owned::isKnownLost);
         started.add(files.peerFile());

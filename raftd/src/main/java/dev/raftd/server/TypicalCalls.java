@@ -15,13 +15,18 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.NullMarked;
 
 /// The calls that most clients of etcd make, in the form that Kubernetes gives them.
@@ -44,20 +49,32 @@ final class TypicalCalls {
         this.name = name;
     }
 
-    /// The build trains the AOT cache with this load. The arguments are a local client port, and the numbers of clients, rounds and keys.
-    static void main(String[] args) throws InterruptedException, ExecutionException {
+    /// The build trains the AOT cache with this load. The arguments are a local port with TLS, and the numbers of clients, rounds and keys.
+    static void main(String[] args) throws IOException, InterruptedException, ExecutionException {
         int[] numbers = Arrays.stream(args).mapToInt(Integer::parseInt).toArray();
         Callable<Boolean> client = () -> {
-            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), numbers[0])) {
+            try (Socket socket = connect(numbers[0])) {
                 new TypicalCalls(socket, "/training/" + socket.getLocalPort()).run(numbers[2], numbers[3]);
                 return true;
             }
         };
+        for (String path : List.of("/health", "/readyz", "/livez", "/metrics")) {
+            URI.create("https://127.0.0.1:" + numbers[0] + path).toURL().openStream().close();
+        }
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             for (Future<Boolean> result : threads.invokeAll(Collections.nCopies(numbers[1], client))) {
                 result.get();
             }
         }
+    }
+
+    /// The system properties name the certificates.
+    private static Socket connect(int port) throws IOException {
+        SSLSocket socket = (SSLSocket) SSLSocketFactory.getDefault().createSocket(InetAddress.getLoopbackAddress(), port);
+        SSLParameters parameters = socket.getSSLParameters();
+        parameters.setApplicationProtocols(new String[]{"h2"});
+        socket.setSSLParameters(parameters);
+        return socket;
     }
 
     /// Each round creates, updates and reads the keys under watches, and then lists and deletes them.

@@ -45,7 +45,7 @@ final class SharedJvm implements Launcher {
             Path tests = Path.of(URI.create(Child.class.getProtectionDomain().getCodeSource().getLocation().toString()));
             process = new ProcessBuilder(Dist.HOME.resolve("runtime/bin/java").toString(), "-Xmx1g", "-XX:+UseG1GC",
                     "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow",
-                    "-Djava.library.path=" + Dist.HOME.resolve("native"), "-Draftd.rehearsal=false", "-cp",
+                    "-Djava.library.path=" + Dist.HOME.resolve("native"), "-cp",
                     Dist.HOME.resolve("lib/raftd.jar") + File.pathSeparator + tests, Child.class.getName()).directory(home.toFile())
                     .redirectError(Redirect.appendTo(log.toFile())).start();
         }

@@ -21,8 +21,6 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import java.io.IOException;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -122,12 +120,6 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
     /// Binds addresses. Clients can connect, but are not served before [#accept] is called.
     public SecurablePort port(ListenerRole role) {
         return (host, port, tls) -> listeners.bind(host, port, listeners.secured(tls, channel -> serve(channel, role)));
-    }
-
-    /// Opens a client's connection that no other process can use.
-    public Socket connectPrivately() throws IOException {
-        takeCalls();
-        return Listeners.connectPrivately(loops, channel -> serve(channel, ListenerRole.CLIENTS));
     }
 
     /// Starts serving clients on all bound addresses.

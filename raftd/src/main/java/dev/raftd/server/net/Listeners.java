@@ -14,17 +14,12 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +29,6 @@ public final class Listeners implements AutoCloseable {
     public static final int UNIX_PORT = -1;
 
     private static final int BACKLOG = 1_024;
-    private static final int LOOPBACK_MILLIS = 1_000;
     private static final long HANDSHAKE_MILLIS = 10_000;
 
     private final EventLoopGroup loops;
@@ -83,34 +77,6 @@ public final class Listeners implements AutoCloseable {
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true);
         return ((InetSocketAddress) bind(tcp, new InetSocketAddress(host, port), serve).localAddress()).getPort();
-    }
-
-    /// Connects this process to itself through the loopback interface. The port is open only during this call, and serves no other socket.
-    public static Socket connectPrivately(EventLoopGroup loops, Consumer<Channel> serve) throws IOException {
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        Socket socket = new Socket(Proxy.NO_PROXY);
-        CompletableFuture<Boolean> accepted = new CompletableFuture<>();
-        try (Listeners listener = new Listeners(loops)) {
-            int port = listener.bind(loopback.getHostAddress(), 0, channel -> {
-                if (socket.getLocalSocketAddress().equals(channel.remoteAddress())) {
-                    serve.accept(channel);
-                    accepted.complete(true);
-                } else {
-                    channel.close();
-                }
-            });
-            // a free port that another program has just chosen stays usable for it
-            socket.setReuseAddress(true);
-            socket.connect(new InetSocketAddress(loopback, port), LOOPBACK_MILLIS);
-            listener.accept();
-            if (!accepted.completeOnTimeout(false, HANDSHAKE_MILLIS, TimeUnit.MILLISECONDS).join()) {
-                throw new IOException("the connection to port " + port + " did not arrive");
-            }
-            return socket;
-        } catch (IOException e) {
-            socket.close();
-            throw e;
-        }
     }
 
     /// Replaces a socket that an earlier process left behind.

@@ -1,21 +1,13 @@
 package dev.raftd.server.process;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
-import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.LayoutBase;
-import ch.qos.logback.core.spi.FilterReply;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Marker;
 
 /// Formats log lines as text: the time, the level, the class, the message and its fields.
 @NullMarked
@@ -37,19 +29,5 @@ public final class TextLog extends LayoutBase<ILoggingEvent> {
         return TIME.format(event.getInstant()) + " " + level + " ".repeat(LEVEL_WIDTH - level.length())
                 + logger.substring(logger.lastIndexOf('.') + 1) + ": " + UNSAFE.matcher(message).replaceAll(" | ") + "\n"
                 + ThrowableProxyUtil.asString(event.getThrowableProxy());
-    }
-
-    /// Discards what the current thread logs, in any format, until the result is closed.
-    public static AutoCloseable muteThisThread() {
-        Thread muted = Thread.currentThread();
-        TurboFilter filter = new TurboFilter() {
-            @Override
-            public FilterReply decide(Marker marker, Logger logger, Level level, String format, Object[] arguments, Throwable thrown) {
-                return Thread.currentThread().equals(muted) ? FilterReply.DENY : FilterReply.NEUTRAL;
-            }
-        };
-        List<TurboFilter> filters = ((LoggerContext) LoggerFactory.getILoggerFactory()).getTurboFilterList();
-        filters.add(filter);
-        return () -> filters.remove(filter);
     }
 }

@@ -53,10 +53,11 @@ final class Handover {
         if (avoidsLeading()) {
             return nextInTurn();
         }
+        // not by recentActive, which is false for all members right after a quorum check
         long[] bestId = {0};
         long[] bestMatch = {0};
         raft.withProgress((id, progress) -> {
-            if (id != self && !progress.isLearner() && progress.recentActive() && progress.match() >= bestMatch[0]) {
+            if (id != self && !progress.isLearner() && processor.isActive(id) && progress.match() >= bestMatch[0]) {
                 bestId[0] = id;
                 bestMatch[0] = progress.match();
             }

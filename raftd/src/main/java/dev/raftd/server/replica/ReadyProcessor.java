@@ -262,6 +262,11 @@ final class ReadyProcessor implements ReadyHandler {
         return events;
     }
 
+    /// See [Inbox#isActive].
+    boolean isActive(long member) {
+        return parts.inbox.isActive(member, tick);
+    }
+
     /// Whether this member serves requests.
     boolean isOpen() {
         return closed == null;

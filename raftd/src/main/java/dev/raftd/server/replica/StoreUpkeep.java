@@ -126,10 +126,6 @@ final class StoreUpkeep {
         }
     }
 
-    private boolean isActive(long member) {
-        return parts.inbox().isActive(member, processor.tick());
-    }
-
     /// Why this member may not propose at a level above [FormatLevel#AUTOMATIC_MAX] now; null if it may.
     @Nullable
     Failure levelObstacle(int level) {
@@ -142,7 +138,7 @@ final class StoreUpkeep {
         }
         return processor.changes().pending(store.appliedIndex()) != null
                 ? LevelNegotiation.refusal(level, "a membership change is in progress")
-                : processor.levels().obstacle(level, store, this::isActive);
+                : processor.levels().obstacle(level, store, processor::isActive);
     }
 
     /// Announces this member's name, client URLs and storage limits, unless the store already contains them. A leader also announces itself
@@ -155,7 +151,7 @@ final class StoreUpkeep {
         boolean mayRaise = processor.view().leads() && processor.changes().pending(processor.view().store().appliedIndex()) == null;
         int current = FormatLevel.toWrite(processor.view().store().level());
         int level = mayRaise && current < FormatLevel.AUTOMATIC_MAX
-                ? Math.min(processor.levels().agreed(processor.view().store(), this::isActive), FormatLevel.AUTOMATIC_MAX)
+                ? Math.min(processor.levels().agreed(processor.view().store(), processor::isActive), FormatLevel.AUTOMATIC_MAX)
                 : current;
         String urls = config.clientUrls();
         MemberInfo me = processor.view().store().members().get(self);

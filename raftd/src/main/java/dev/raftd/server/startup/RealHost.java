@@ -1,6 +1,5 @@
 package dev.raftd.server.startup;
 
-import dev.raftd.server.transport.RelayDialer;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.incarnation.Occupant;
@@ -22,10 +21,11 @@ import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.tls.MemberTls;
 import dev.raftd.server.transport.CallingMember;
 import dev.raftd.server.transport.ClusterClient;
-import dev.raftd.server.transport.FanOut.PeerAnswer;
 import dev.raftd.server.transport.FanOut;
+import dev.raftd.server.transport.FanOut.PeerAnswer;
 import dev.raftd.server.transport.OccupantProbe;
 import dev.raftd.server.transport.PeerDialer;
+import dev.raftd.server.transport.RelayDialer;
 import dev.raftd.server.transport.RepairClient;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,7 +54,6 @@ public final class RealHost implements StartHost {
     public final MemberConfig config;
     public final MemberTls tls;
     public final PeerDialer dialer;
-    private Runnable whileListening = () -> {};
     public final SourceDialer source;
     public final ListenAddresses addresses;
     private final Path dir;
@@ -168,7 +167,7 @@ public final class RealHost implements StartHost {
 
     @Override
     public @Nullable CallingMember listen(long millis) throws UsageException, UnavailableException {
-        CallingMember caller = waiting.listen(millis, whileListening);
+        CallingMember caller = waiting.listen(millis);
         if (caller != null) {
             witnesses.add(caller.url());
         }
@@ -253,10 +252,5 @@ public final class RealHost implements StartHost {
     public ProcessExit exitOf(ClusterConfig cluster) {
         return new ProcessExit(cluster.id(), dir, config.process().removedStatus(),
                 Stream.concat(cluster.otherPeerUrls().stream(), witnesses.stream()).distinct().toList(), dialer);
-    }
-
-    /// Sets work for the time in which a start only waits for calls from other members.
-    public void whileListening(Runnable work) {
-        whileListening = work;
     }
 }

@@ -94,7 +94,7 @@ final class WaitingMember {
 
     /// Leaves the client ports closed, because programs take an open one for a started member.
     @Nullable
-    CallingMember listen(long millis, Runnable meanwhile) throws UsageException, UnavailableException {
+    CallingMember listen(long millis) throws UsageException, UnavailableException {
         if (addresses.config().listeners().peers().stream().anyMatch(Address::isSecure)) {
             addresses.selfSign(RealDisk.open(dir));
         }
@@ -102,10 +102,7 @@ final class WaitingMember {
         try (WaitingPorts peerPorts = new WaitingPorts(new PeerState(PeerState.Phase.EMPTY, 0, List.of(), null, 0),
                 Problem.of(503, CauseCode.REPAIR_WAITING.toString(), "the member is starting", null, "retry"))) {
             addresses.bindPeers(peerPorts.port(ListenerRole.PEERS));
-            long startNanos = System.nanoTime();
-            meanwhile.run();
-            long passedMillis = Math.min(millis, (System.nanoTime() - startNanos) / 1_000_000);
-            return peerPorts.awaitCaller(millis - passedMillis, EntryRules.LISTENING_MILLIS - passedMillis);
+            return peerPorts.awaitCaller(millis, EntryRules.LISTENING_MILLIS);
         }
     }
 
