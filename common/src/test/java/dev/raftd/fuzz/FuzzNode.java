@@ -17,6 +17,7 @@ import dev.raftd.raftpb.EntryType;
 import dev.raftd.raftpb.HardState;
 import dev.raftd.raftpb.LocalNodes;
 import dev.raftd.raftpb.Message;
+import dev.raftd.raftpb.MessageType;
 import dev.raftd.raftpb.Snapshot;
 import dev.raftd.recording.FlightRecorder;
 import java.nio.ByteBuffer;
@@ -80,7 +81,7 @@ final class FuzzNode {
         HardState durable = disk.initialState().hardState();
         ElectionTimeouts timeouts = tick -> tick + random.nextInt(tick);
         FlightRecorder recorder = recorders.apply(id);
-        raw = recorder == null ? new RawNode(options.config(id, disk, applied, timeouts)) : createRecorded(recorder, timeouts);
+        raw = recorder == null ? create(options.config(id, disk, applied, timeouts)) : createRecorded(recorder, timeouts);
         Invariants.check(raw.basicStatus().term() == durable.term() && raw.basicStatus().vote() == durable.vote(),
                 "term or vote lost at the start of node %d", id);
         commitChecked = raw.logState().committed();
@@ -88,9 +89,15 @@ final class FuzzNode {
         voteSeen = durable.vote();
     }
 
+    private RawNode create(Config config) {
+        RawNode node = new RawNode(config);
+        node.paceBacklogs(options.backlogStepBytes());
+        return node;
+    }
+
     private RawNode createRecorded(FlightRecorder recorder, ElectionTimeouts timeouts) {
         Config config = options.config(id, recorder.storage(disk), applied, recorder.electionTimeouts(timeouts));
-        RawNode node = new RawNode(config);
+        RawNode node = create(config);
         recorder.attach(node, config);
         return node;
     }
@@ -201,8 +208,19 @@ final class FuzzNode {
         if (m.to() == id) {
             raw().step(m);
         } else {
-            network.accept(m);
+            network.accept(options.preVoteHints() ? withCommitHint(m) : m);
         }
+    }
+
+    /// Names the last applied entry in a pre-vote message, as the daemon does: only if the receiver will be at least in this node's term.
+    private Message withCommitHint(Message m) {
+        boolean isRequest = m.type() == MessageType.MSG_PRE_VOTE;
+        long term = isRequest || m.type() == MessageType.MSG_PRE_VOTE_RESP ? raw().term(applied) : 0;
+        if (term <= 0 || raw().basicStatus().term() > (m.reject() ? m.term() : m.term() - 1)) {
+            return m;
+        }
+        Message.MessageBuilder hinted = m.toBuilder().commit(applied);
+        return (isRequest ? hinted.rejectHint(term) : hinted.logTerm(term)).build();
     }
 
     private void apply(Entry e) {

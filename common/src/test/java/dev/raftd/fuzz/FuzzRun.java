@@ -27,9 +27,11 @@ import dev.raftd.tracker.TrackerConfig;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
@@ -51,6 +53,8 @@ final class FuzzRun {
     private final int[] side = new int[POOL + 1];
     private final Map<Long, Long> readRequests = new HashMap<>();
     private long counter;
+    /// The types of the messages that have advanced a commit index.
+    final Set<MessageType> committingTypes = EnumSet.noneOf(MessageType.class);
 
     FuzzRun(long seed) {
         this(seed, id -> null);
@@ -123,6 +127,7 @@ final class FuzzRun {
         } else if (draw < 0.29 + options.compactRate()) {
             node.compact();
         } else {
+            sendBacklogs(node);
             work(node);
         }
     }
@@ -235,12 +240,24 @@ final class FuzzRun {
             lost(m);
             return;
         }
-        receiver.raw().step(random.nextInt(16) == 0 ? encodeAndDecode(m) : m);
-        invariants.afterStep(receiver);
+        receive(receiver, random.nextInt(16) == 0 ? encodeAndDecode(m) : m);
         FuzzNode sender = nodes.get((int) m.from() - 1);
         if (m.type() == MessageType.MSG_SNAP && sender.isUp()) {
             sender.raw().reportSnapshot(m.to(), SnapshotStatus.FINISH);
         }
+    }
+
+    private void receive(FuzzNode receiver, Message m) {
+        long committed = receiver.raw().logState().committed();
+        receiver.raw().step(m);
+        invariants.afterStep(receiver);
+        if (receiver.raw().logState().committed() > committed) {
+            committingTypes.add(m.type());
+        }
+    }
+
+    private void sendBacklogs(FuzzNode node) {
+        nodes.stream().filter(_ -> random.nextBoolean()).forEach(peer -> node.raw().sendBacklog(peer.id));
     }
 
     private static Message encodeAndDecode(Message m) {
@@ -266,6 +283,7 @@ final class FuzzRun {
                 if (random.nextInt(32) == 0) {
                     node.compact();
                 }
+                sendBacklogs(node);
                 settle(node);
             }
             exchange();
@@ -334,8 +352,7 @@ final class FuzzRun {
         network.clear();
         for (Message m : batch) {
             FuzzNode receiver = nodes.get((int) m.to() - 1);
-            receiver.raw().step(m);
-            invariants.afterStep(receiver);
+            receive(receiver, m);
             if (m.type() == MessageType.MSG_SNAP) {
                 nodes.get((int) m.from() - 1).raw().reportSnapshot(m.to(), SnapshotStatus.FINISH);
             }

@@ -2,6 +2,9 @@ package dev.raftd.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.raftpb.MessageType;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -11,8 +14,11 @@ import org.junit.jupiter.api.Test;
 /// invariant is reported with its seed. `-Dfuzz.seed=N` repeats that run, and `-Dfuzz.seeds=COUNT` sets the number of seeds.
 @Tag("random")
 final class FuzzTest {
-    private static final long SEEDS = Long.getLong("fuzz.seeds", Boolean.getBoolean("full") ? 2_000 : 300);
+    private static final long FULL_SEEDS = 2_000;
+    private static final long SEEDS = Long.getLong("fuzz.seeds", Boolean.getBoolean("full") ? FULL_SEEDS : 300);
     private static final int STEPS = 3_000;
+
+    private final Map<MessageType, Integer> committingRuns = new ConcurrentHashMap<>();
 
     @Test
     void invariantsHoldAfterEveryStepOfEverySeed() {
@@ -23,11 +29,18 @@ final class FuzzTest {
         seeds.parallel().forEach(seed -> (run(seed) ? recovered : stuck).increment());
         assertThat(stuck.sum()).as("runs that did not recover; %d others did", recovered.sum()).isLessThanOrEqualTo(recovered.sum() / 100);
         assertThat(recovered.sum() + stuck.sum()).isPositive();
+        System.out.println("runs in which a message advanced a commit index: " + committingRuns);
+        if (only == null && SEEDS >= FULL_SEEDS) {
+            assertThat(committingRuns).containsKeys(MessageType.MSG_PRE_VOTE, MessageType.MSG_PRE_VOTE_RESP);
+        }
     }
 
-    private static boolean run(long seed) {
+    private boolean run(long seed) {
         try {
-            return new FuzzRun(seed).run(STEPS);
+            FuzzRun run = new FuzzRun(seed);
+            boolean hasRecovered = run.run(STEPS);
+            run.committingTypes.forEach(type -> committingRuns.merge(type, 1, Integer::sum));
+            return hasRecovered;
         } catch (Throwable e) {
             throw new AssertionError("seed " + seed + " (repeat it with -Dfuzz.seed=" + seed + "): " + e.getMessage(), e);
         }

@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
 record Options(int initialVoters, boolean async, boolean preVote, boolean checkQuorum, boolean leaseReads, boolean stepDownOnRemoval,
         boolean disableForwarding, int electionTick, long maxSizePerMsg, long maxCommittedSize, long maxUncommittedSize, int maxInflight,
         long maxInflightBytes, double dropRate, double duplicateRate, boolean reorder, double crashRate, double partitionRate,
-        double confChangeRate, double compactRate, double transferRate) {
+        double confChangeRate, double compactRate, double transferRate, boolean preVoteHints, long backlogStepBytes) {
 
     static Options draw(SplittableRandom random) {
         boolean checkQuorum = random.nextBoolean();
@@ -20,7 +20,7 @@ record Options(int initialVoters, boolean async, boolean preVote, boolean checkQ
                 checkQuorum && random.nextInt(4) == 0, random.nextBoolean(), random.nextInt(4) == 0, 3 + random.nextInt(8), maxSizePerMsg,
                 pick(random, 0, 1, 100, Config.NO_LIMIT), pick(random, 0, 100, 1_000, 0), 1 + random.nextInt(8), inflightBytes,
                 sometimes(random, 0.1), sometimes(random, 0.1), random.nextBoolean(), sometimes(random, 0.01), sometimes(random, 0.01),
-                sometimes(random, 0.02), sometimes(random, 0.02), sometimes(random, 0.01));
+                sometimes(random, 0.02), sometimes(random, 0.02), sometimes(random, 0.01), random.nextInt(4) != 0, pick(random, 0, 0, 1, 150));
     }
 
     private static long pick(SplittableRandom random, long... values) {

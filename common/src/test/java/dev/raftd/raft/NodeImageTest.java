@@ -20,7 +20,7 @@ class NodeImageTest {
         // only diagnostics use ticks, refusals, firstIndexOfTerm, limitHitTick, transferTick and rejections
         fields(Raft.class, "ticks", "refusals", "id", "config", "log", "raftLog", "tracker", "out", "trace", "term", "vote", "lead",
                 "electionElapsed",
-                "randomizedElectionTimeout", "role");
+                "randomizedElectionTimeout", "role", "backlogStepBytes"); // the last one belongs to the configuration
         fields(Follower.class, "raft", "raftLog", "log");
         fields(Candidate.class, "raft", "state", "expectedResponse", "hasOwnVote");
         fields(Leader.class, "firstIndexOfTerm", "limitHitTick", "transferTick", "raft", "raftLog", "log", "replication", "reads",

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// A connection to one member through etcd's gRPC API.
+/// A client of etcd's gRPC API.
 final class Client implements AutoCloseable {
     static final MethodDescriptor<EtcdApi.PutRequest, EtcdApi.PutResponse> PUT = unary("KV/Put", EtcdApi.PutRequest.getDefaultInstance(),
             EtcdApi.PutResponse.getDefaultInstance());
@@ -45,8 +45,11 @@ final class Client implements AutoCloseable {
     }
 
     Client(int port, String agent) {
-        channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().directExecutor().maxInboundMessageSize(Integer.MAX_VALUE)
-                .userAgent(agent).build();
+        this(NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().userAgent(agent));
+    }
+
+    Client(NettyChannelBuilder builder) {
+        channel = builder.directExecutor().maxInboundMessageSize(Integer.MAX_VALUE).build();
     }
 
     private static <Q extends Message, R extends Message> MethodDescriptor<Q, R> unary(String name, Q request, R response) {

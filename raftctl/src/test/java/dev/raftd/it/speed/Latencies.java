@@ -34,6 +34,10 @@ final class Latencies {
         return millis(99);
     }
 
+    double maxMillis() {
+        return millis(100);
+    }
+
     private synchronized double millis(double percentile) {
         return micros.getValueAtPercentile(percentile) / 1e3;
     }

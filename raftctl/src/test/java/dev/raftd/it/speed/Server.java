@@ -1,5 +1,7 @@
 package dev.raftd.it.speed;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.raftd.it.Dist;
 import java.io.File;
 import java.io.IOException;
@@ -20,16 +22,30 @@ final class Server implements AutoCloseable {
     private Process process;
 
     Server(ProcessBuilder builder, int clientPort, Path data) throws IOException {
+        this(builder, clientPort, data, new Client(clientPort));
+    }
+
+    Server(ProcessBuilder builder, int clientPort, Path data, Client client) throws IOException {
         this.data = data;
         port = clientPort;
         this.builder = builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(Path.of(data + ".log").toFile()));
         process = builder.start();
         clientUrl = Servers.url(clientPort);
-        client = new Client(clientPort);
+        this.client = client;
     }
 
     void kill() {
         process.destroyForcibly().onExit().join();
+    }
+
+    /// Sends SIGTERM, and waits for the exit.
+    void stop() {
+        process.destroy();
+        process.onExit().join();
+    }
+
+    void signal(String name) throws IOException, InterruptedException {
+        assertThat(Dist.run("", List.of("kill", "-" + name, "" + process.pid())).status()).isZero();
     }
 
     void restart() throws IOException {

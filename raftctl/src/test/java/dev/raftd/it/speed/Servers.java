@@ -119,7 +119,7 @@ final class Servers implements AutoCloseable {
         return leaders.getFirst();
     }
 
-    private static boolean leads(Server member) {
+    static boolean leads(Server member) {
         EtcdApi.StatusResponse status = member.client.status();
         return status.getLeader() == status.getHeader().getMemberId();
     }

@@ -117,7 +117,7 @@ final class StartScene implements AutoCloseable {
 
     private static String outcome(Launcher member, ScriptedPeer a) throws Exception {
         Map<String, Integer> since = new HashMap<>();
-        String log = await(member, text -> (text.contains("serving client traffic") && READY.matcher(text).find())
+        String log = await(member, text -> (text.contains("serving HTTP requests") && READY.matcher(text).find())
                 || (isLasting(text) && a.surveys.get() >= since.computeIfAbsent(text, _ -> a.surveys.get()) + ROUNDS));
         OptionalInt status = member.status();
         if (status.isPresent()) {
@@ -157,7 +157,7 @@ final class StartScene implements AutoCloseable {
     private void take(String step, Path home, Ids ids) throws Exception {
         String start = ids.byName ? "etcd " : "start ";
         switch (step) {
-            case "founder" -> runUntil(home, command(start + "three", ids), "serving client traffic", ":");
+            case "founder" -> runUntil(home, command(start + "three", ids), "serving HTTP requests", ":");
             case "single" -> runUntil(home, command(start + "alone", ids), "ready to serve", ":");
             case "copy" -> runUntil(home, command(start + "alone --follow=SOURCE", ids), "ready to serve", ":");
             case "promoted" ->

@@ -1,15 +1,22 @@
 package dev.raftd.server.replica;
 
+import static dev.raftd.server.replica.TestCluster.begin;
+import static dev.raftd.server.replica.TestCluster.clientUrl;
+import static dev.raftd.server.replica.TestCluster.failure;
+import static dev.raftd.server.replica.TestCluster.ok;
+import static dev.raftd.server.replica.TestCluster.put;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
-import dev.raftd.api.LogResponse.LogEntry;
 import dev.raftd.api.LogResponse;
+import dev.raftd.api.LogResponse.LogEntry;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.ReadyResponse.ReadyTrace;
-import dev.raftd.api.StatusResponse.ActivityStatus;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.api.StatusResponse.ActivityStatus;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.raft.StateType;
@@ -25,13 +32,6 @@ import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.replica.TestCluster.PendingReply;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
-import static dev.raftd.server.replica.TestCluster.begin;
-import static dev.raftd.server.replica.TestCluster.clientUrl;
-import static dev.raftd.server.replica.TestCluster.failure;
-import static dev.raftd.server.replica.TestCluster.ok;
-import static dev.raftd.server.replica.TestCluster.put;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -548,6 +548,20 @@ class ReplicaTest {
         assertThat(replica.leader()).isNotEqualTo(leader).isNotZero();
         Result<WriteResponse> refused = cluster.ask(reply -> replica.requests().write(put("a", "1"), null, reply));
         assertThat(failure(refused).code()).isEqualTo(ErrorCode.SHUTTING_DOWN);
+    }
+
+    @Test
+    void aStoppingLeaderFindsASuccessorRightAfterItsQuorumCheck() {
+        long leader = cluster.leader();
+        Replica replica = cluster.replica(leader);
+        int ticks = replica.config.timing().electionTicks();
+        cluster.until("the tick before the check", () -> replica.raft.diagnostics().electionElapsed() == ticks - 1);
+        cluster.isolate(leader);
+        cluster.tick(1);
+        cluster.heal();
+        var transferred = replica.transferLeadership();
+        cluster.until("the leadership is transferred", transferred::isDone);
+        assertThat(replica.leader()).isNotEqualTo(leader).isNotZero();
     }
 
     @Test

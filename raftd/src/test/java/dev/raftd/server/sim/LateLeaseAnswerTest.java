@@ -97,7 +97,8 @@ final class LateLeaseAnswerTest {
             SimSource.URLS.forEach(url -> scene.source.set(url, MemberCondition.STALLED));
             call.accept(member, answers::add);
             member.machine.run(member::work);
-            scene.pass(SECOND / 100);
+            // its linearizable read comes first
+            scene.pass(3 * RepairWorld.DELAY_NANOS_MAX);
             scene.healSource();
 
             meanwhile.accept(scene);

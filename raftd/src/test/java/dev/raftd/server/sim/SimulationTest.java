@@ -39,7 +39,8 @@ class SimulationTest {
             "deferred result read", "corrupted read detected", "member stops instead of returning a value",
             "view read after its files were deleted", "started from the index file", "INDEX_FILE crash while writing",
             "INDEX_FILE damaged", "INDEX_FILE truncated", "INDEX_FILE missing", "INDEX_FILE stale", "PROXY_RESTART leader",
-            "probe refused", "failover KILL", "failover EXIT", "failover SILENCE", "failover SHARED_PROXY");
+            "probe refused", "failover KILL", "failover EXIT", "failover SILENCE", "failover SHARED_PROXY", "catch-up KILLED DISK",
+            "catch-up PAUSED LINKS", "catch-up PARTITIONED DISK");
 
     private static Stream<String> violations(SeedRun.Summary summary) {
         return summary.violations().stream()

@@ -43,8 +43,8 @@ final class GuestsTest {
             outdated.transport.members(Map.of(1L, outdated.url()));
             added.transport.members(Map.of(1L, outdated.url(), 3L, added.url()));
             assertThat(TestPeer.next(added.signs)).isEqualTo("opened 1");
-            outdated.transport.send(HttpTransportTest.heartbeat(1, 3, 5));
-            assertThat(TestPeer.next(added.received)).isEqualTo(HttpTransportTest.heartbeat(1, 3, 5));
+            outdated.transport.send(HttpTransportTest.emptyAppend(1, 3, 5));
+            assertThat(TestPeer.next(added.received)).isEqualTo(HttpTransportTest.emptyAppend(1, 3, 5));
         }
     }
 

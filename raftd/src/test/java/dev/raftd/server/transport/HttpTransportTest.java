@@ -28,8 +28,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class HttpTransportTest {
-    static Message heartbeat(long from, long to, long commit) {
-        return Message.builder(MessageType.MSG_HEARTBEAT).from(from).to(to).term(1).commit(commit).build();
+    static Message emptyAppend(long from, long to, long commit) {
+        return Message.builder(MessageType.MSG_APP).from(from).to(to).term(1).commit(commit).build();
     }
 
     static Message snapshot(long from, long to, long index) {
@@ -52,12 +52,12 @@ class HttpTransportTest {
         try (TestPeer a = new TestPeer(1); TestPeer b = new TestPeer(2)) {
             TestPeer.introduce(a, b);
             for (int i = 0; i < 3_000; i++) {
-                a.transport.send(heartbeat(1, 2, i));
-                b.transport.send(heartbeat(2, 1, i));
+                a.transport.send(emptyAppend(1, 2, i));
+                b.transport.send(emptyAppend(2, 1, i));
             }
             for (int i = 0; i < 3_000; i++) {
-                assertThat(TestPeer.next(b.received)).isEqualTo(heartbeat(1, 2, i));
-                assertThat(TestPeer.next(a.received)).isEqualTo(heartbeat(2, 1, i));
+                assertThat(TestPeer.next(b.received)).isEqualTo(emptyAppend(1, 2, i));
+                assertThat(TestPeer.next(a.received)).isEqualTo(emptyAppend(2, 1, i));
             }
             assertThat(a.unreachable).isEmpty();
         }
@@ -75,9 +75,9 @@ class HttpTransportTest {
             }
             Message m = Message.builder(MessageType.MSG_APP).from(1).to(2).term(1).entries(entries).build();
             a.transport.send(m);
-            a.transport.send(heartbeat(1, 2, 9));
+            a.transport.send(emptyAppend(1, 2, 9));
             assertThat(TestPeer.next(b.received)).isEqualTo(m);
-            assertThat(TestPeer.next(b.received)).isEqualTo(heartbeat(1, 2, 9));
+            assertThat(TestPeer.next(b.received)).isEqualTo(emptyAppend(1, 2, 9));
         }
     }
 
@@ -87,7 +87,7 @@ class HttpTransportTest {
             int port = TestPorts.reserve();
             try (TestPeer b = new TestPeer(2, port, TestPeer.LIMITS)) {
                 TestPeer.introduce(a, b);
-                a.transport.send(heartbeat(1, 2, 1));
+                a.transport.send(emptyAppend(1, 2, 1));
                 TestPeer.next(b.received);
             }
             // the link notices the closed connection without sending
@@ -95,11 +95,11 @@ class HttpTransportTest {
             try (TestPeer again = new TestPeer(2, port, TestPeer.LIMITS)) {
                 again.transport.members(Map.of(1L, a.url(), 2L, again.url()));
                 TestPeer.connect(again, a);
-                again.transport.send(heartbeat(2, 1, 5));
-                assertThat(TestPeer.next(a.received)).isEqualTo(heartbeat(2, 1, 5));
+                again.transport.send(emptyAppend(2, 1, 5));
+                assertThat(TestPeer.next(a.received)).isEqualTo(emptyAppend(2, 1, 5));
                 TestPeer.connect(a, again);
-                a.transport.send(heartbeat(1, 2, 2));
-                assertThat(TestPeer.next(again.received)).isEqualTo(heartbeat(1, 2, 2));
+                a.transport.send(emptyAppend(1, 2, 2));
+                assertThat(TestPeer.next(again.received)).isEqualTo(emptyAppend(1, 2, 2));
             }
         }
     }
@@ -107,7 +107,7 @@ class HttpTransportTest {
     @Test
     void aMessageToAnUnknownMemberIsReportedAsUnreachable() throws Exception {
         try (TestPeer a = new TestPeer(1)) {
-            a.transport.send(heartbeat(1, 9, 1));
+            a.transport.send(emptyAppend(1, 9, 1));
             assertThat(TestPeer.next(a.unreachable)).isEqualTo(9);
             a.transport.send(snapshot(1, 9, 4));
             assertThat(TestPeer.next(a.snapshotsSent)).isEqualTo(new TestPeer.Sent(9, false));
@@ -120,7 +120,7 @@ class HttpTransportTest {
         try (ServerSocket silent = new ServerSocket(0); TestPeer a = new TestPeer(1, 0, queue(10, 1 << 20))) {
             a.transport.members(Map.of(1L, a.url(), 2L, "http://127.0.0.1:" + silent.getLocalPort()));
             for (int i = 0; i < 13; i++) {
-                a.transport.send(heartbeat(1, 2, i));
+                a.transport.send(emptyAppend(1, 2, i));
             }
             assertThat(a.unreachable).hasSize(3).containsOnly(2L);
             assertThat(a.counter("raftd_peer_dropped_messages", "out")).isEqualTo(3);
@@ -132,7 +132,7 @@ class HttpTransportTest {
         try (ServerSocket silent = new ServerSocket(0); TestPeer a = new TestPeer(1, 0, queue(1_000, 2_500))) {
             a.transport.members(Map.of(1L, a.url(), 2L, "http://127.0.0.1:" + silent.getLocalPort()));
             for (int i = 0; i < 5; i++) {
-                a.transport.send(Message.builder(MessageType.MSG_HEARTBEAT).from(1).to(2).context(new byte[1_000]).build());
+                a.transport.send(Message.builder(MessageType.MSG_HEARTBEAT_RESP).from(1).to(2).context(new byte[1_000]).build());
             }
             assertThat(a.unreachable).hasSize(3);
         }
@@ -142,15 +142,15 @@ class HttpTransportTest {
     void aFullMailboxDropsMessagesAndCountsThem() throws Exception {
         try (TestPeer a = new TestPeer(1); TestPeer b = new TestPeer(2)) {
             TestPeer.introduce(a, b);
-            a.transport.send(heartbeat(1, 2, 1));
+            a.transport.send(emptyAppend(1, 2, 1));
             TestPeer.next(b.received);
             b.mailboxFull = true;
-            a.transport.send(heartbeat(1, 2, 2));
-            a.transport.send(heartbeat(1, 2, 3));
+            a.transport.send(emptyAppend(1, 2, 2));
+            a.transport.send(emptyAppend(1, 2, 3));
             TestPeer.next(b.dropped);
             TestPeer.next(b.dropped);
             b.mailboxFull = false;
-            a.transport.send(heartbeat(1, 2, 4)); // the earlier ones are counted when this one arrives
+            a.transport.send(emptyAppend(1, 2, 4)); // the earlier ones are counted when this one arrives
             TestPeer.next(b.received);
             assertThat(b.counter("raftd_peer_dropped_messages", "in")).isEqualTo(2);
         }
@@ -224,12 +224,12 @@ class HttpTransportTest {
         try (TestPeer a = new TestPeer(1); TestPeer b = new TestPeer(2)) {
             TestPeer.introduce(a, b);
             a.transport.members(Map.of(1L, a.url(), 2L, b.url(), 3L, "", 4L, "http://127.0.0.1:99999"));
-            a.transport.send(heartbeat(1, 3, 7));
+            a.transport.send(emptyAppend(1, 3, 7));
             assertThat(TestPeer.next(a.unreachable)).isEqualTo(3);
-            a.transport.send(heartbeat(1, 4, 7));
+            a.transport.send(emptyAppend(1, 4, 7));
             assertThat(TestPeer.next(a.unreachable)).isEqualTo(4);
-            a.transport.send(heartbeat(1, 2, 7));
-            assertThat(TestPeer.next(b.received)).isEqualTo(heartbeat(1, 2, 7));
+            a.transport.send(emptyAppend(1, 2, 7));
+            assertThat(TestPeer.next(b.received)).isEqualTo(emptyAppend(1, 2, 7));
         }
     }
 
@@ -237,13 +237,13 @@ class HttpTransportTest {
     void connectionsOfMembersNoLongerListedAreClosed() throws Exception {
         try (TestPeer a = new TestPeer(1); TestPeer b = new TestPeer(2)) {
             TestPeer.introduce(a, b);
-            a.transport.send(heartbeat(1, 2, 1));
+            a.transport.send(emptyAppend(1, 2, 1));
             TestPeer.next(b.received);
             b.transport.members(Map.of(2L, b.url()));
             assertThat(TestPeer.next(a.unreachable)).isEqualTo(2);
             a.transport.members(Map.of(1L, a.url()));
             a.unreachable.clear();
-            a.transport.send(heartbeat(1, 2, 2));
+            a.transport.send(emptyAppend(1, 2, 2));
             assertThat(TestPeer.next(a.unreachable)).isEqualTo(2);
             assertThat(b.received).isEmpty();
         }
@@ -253,11 +253,11 @@ class HttpTransportTest {
     void aMemberCanMoveToAnotherUrl() throws Exception {
         try (TestPeer a = new TestPeer(1); TestPeer b = new TestPeer(2); TestPeer moved = new TestPeer(2)) {
             TestPeer.introduce(a, b);
-            a.transport.send(heartbeat(1, 2, 1));
+            a.transport.send(emptyAppend(1, 2, 1));
             TestPeer.next(b.received);
             TestPeer.introduce(a, moved);
-            a.transport.send(heartbeat(1, 2, 2));
-            assertThat(TestPeer.next(moved.received)).isEqualTo(heartbeat(1, 2, 2));
+            a.transport.send(emptyAppend(1, 2, 2));
+            assertThat(TestPeer.next(moved.received)).isEqualTo(emptyAppend(1, 2, 2));
         }
     }
 
@@ -278,12 +278,12 @@ class HttpTransportTest {
             // like release 0.4.0, a member that lacks its own URL sends none
             added.transport.members(Map.of(1L, outdated.url(), 2L, known.url()));
             TestPeer.connect(added, outdated);
-            outdated.transport.send(heartbeat(1, 3, 5));
-            assertThat(TestPeer.next(added.received)).isEqualTo(heartbeat(1, 3, 5));
+            outdated.transport.send(emptyAppend(1, 3, 5));
+            assertThat(TestPeer.next(added.received)).isEqualTo(emptyAppend(1, 3, 5));
             // the next member list does not contain it yet, and the one after that reports its removal
             outdated.transport.members(Map.of(1L, outdated.url(), 2L, known.url()));
-            added.transport.send(heartbeat(3, 1, 6));
-            assertThat(TestPeer.next(outdated.received)).isEqualTo(heartbeat(3, 1, 6));
+            added.transport.send(emptyAppend(3, 1, 6));
+            assertThat(TestPeer.next(outdated.received)).isEqualTo(emptyAppend(3, 1, 6));
             outdated.removed.add(3L);
             outdated.transport.members(Map.of(1L, outdated.url(), 2L, known.url()));
             assertThat(TestPeer.next(added.removalReporters)).isEqualTo(1);

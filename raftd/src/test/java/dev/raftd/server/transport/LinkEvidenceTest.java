@@ -1,6 +1,6 @@
 package dev.raftd.server.transport;
 
-import static dev.raftd.server.transport.HttpTransportTest.heartbeat;
+import static dev.raftd.server.transport.HttpTransportTest.emptyAppend;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.DOUBLE;
 
@@ -203,7 +203,7 @@ class LinkEvidenceTest {
             TestPeer.next(a.unreachable);
             assertThat(onlyLink(a).droppedAgoMillis()).isEqualTo(-1);
             do {
-                a.transport.send(heartbeat(1, 2, 7));
+                a.transport.send(emptyAppend(1, 2, 7));
             } while (a.unreachable.poll() == null);
             assertThat(onlyLink(a).droppedAgoMillis()).isNotNegative();
             assertThat(onlyLink(a).queuedMax()).isPositive();

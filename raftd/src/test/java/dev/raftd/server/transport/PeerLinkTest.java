@@ -1,6 +1,6 @@
 package dev.raftd.server.transport;
 
-import static dev.raftd.server.transport.HttpTransportTest.heartbeat;
+import static dev.raftd.server.transport.HttpTransportTest.emptyAppend;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.raftpb.Entry;
@@ -54,7 +54,7 @@ class PeerLinkTest {
 
     private static void awaitDelivery(PeerLink link, TestPeer peer) throws InterruptedException {
         do {
-            link.send(heartbeat(1, 2, 7));
+            link.send(emptyAppend(1, 2, 7));
         } while (peer.received.poll(10, TimeUnit.MILLISECONDS) == null);
     }
 
@@ -84,7 +84,7 @@ class PeerLinkTest {
             while (handshakes.get() == 0 || System.nanoTime() - startNanos < TimeUnit.MILLISECONDS.toNanos(2 * SILENCE_MILLIS)) {
                 // a time in the future, so that a delay of this thread does not count as silence of the peer
                 link.heard(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
-                link.send(heartbeat(1, 2, 7));
+                link.send(emptyAppend(1, 2, 7));
                 b.received.poll(10, TimeUnit.MILLISECONDS);
             }
             assertThat(handshakes).as("no reconnection while messages arrive").hasValue(1);
@@ -109,7 +109,7 @@ class PeerLinkTest {
             // a new connection resets this time, so it is set again until a message has arrived
             do {
                 link.heard(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
-                link.send(heartbeat(1, 2, 7));
+                link.send(emptyAppend(1, 2, 7));
             } while (b.received.poll(10, TimeUnit.MILLISECONDS) == null);
             link.heard(System.nanoTime());
             deliver(link, b, 10);
@@ -122,7 +122,7 @@ class PeerLinkTest {
             link.heard(System.nanoTime());
             while (handshakes.get() == before) {
                 // messages that are always further apart than the limit must still detect a silent peer
-                link.send(heartbeat(1, 2, 12));
+                link.send(emptyAppend(1, 2, 12));
                 b.received.poll(SILENCE_MILLIS, TimeUnit.MILLISECONDS);
                 b.received.poll(2 * SILENCE_MILLIS, TimeUnit.MILLISECONDS);
             }
@@ -132,7 +132,7 @@ class PeerLinkTest {
 
     /// Sends one message and waits until it arrives.
     private static void deliver(PeerLink link, TestPeer peer, long commit) throws InterruptedException {
-        Message sent = heartbeat(1, 2, commit);
+        Message sent = emptyAppend(1, 2, commit);
         link.send(sent);
         Message received;
         do {

@@ -10,7 +10,7 @@ import dev.raftd.server.transport.TransportConfig.LinkLimits;
 import dev.raftd.server.transport.TransportConfig.QueueLimits;
 import dev.raftd.server.transport.TransportConfig.SnapshotLimits;
 import dev.raftd.server.transport.TransportConfig.TransportLimits;
-import static dev.raftd.server.transport.HttpTransportTest.heartbeat;
+import static dev.raftd.server.transport.HttpTransportTest.emptyAppend;
 import static dev.raftd.server.transport.HttpTransportTest.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -68,8 +68,8 @@ class PeerPortTest {
     @Test
     void validFramesAreReceived() throws Exception {
         try (RawPeer raw = stream(1)) {
-            raw.chunk(RawPeer.frame(heartbeat(1, 2, 1)));
-            assertThat(TestPeer.next(peer.received)).isEqualTo(heartbeat(1, 2, 1));
+            raw.chunk(RawPeer.frame(emptyAppend(1, 2, 1)));
+            assertThat(TestPeer.next(peer.received)).isEqualTo(emptyAppend(1, 2, 1));
             raw.end();
             assertThat(raw.rest()).startsWith("HTTP/1.1 200 OK");
         }
@@ -86,7 +86,7 @@ class PeerPortTest {
 
     @Test
     void framesMayBeSplitAnywhere() throws Exception {
-        byte[] frame = RawPeer.frame(heartbeat(1, 2, 300));
+        byte[] frame = RawPeer.frame(emptyAppend(1, 2, 300));
         try (RawPeer raw = stream(1)) {
             for (int i = 0; i < 3; i++) {
                 for (byte b : frame) {
@@ -94,7 +94,7 @@ class PeerPortTest {
                 }
             }
             for (int i = 0; i < 3; i++) {
-                assertThat(TestPeer.next(peer.received)).isEqualTo(heartbeat(1, 2, 300));
+                assertThat(TestPeer.next(peer.received)).isEqualTo(emptyAppend(1, 2, 300));
             }
         }
     }
@@ -114,7 +114,7 @@ class PeerPortTest {
         for (String path : List.of(PeerPaths.STREAM, PeerPaths.SNAPSHOT)) {
             Map<String, String> headers = snapshotHeaders(1, 5, 0);
             headers.put(header, value == null ? "" : value);
-            try (RawPeer raw = new RawPeer(peer.port).open(path, headers).chunk(RawPeer.frame(heartbeat(1, 2, 1)))) {
+            try (RawPeer raw = new RawPeer(peer.port).open(path, headers).chunk(RawPeer.frame(emptyAppend(1, 2, 1)))) {
                 assertThat(raw.rest()).startsWith("HTTP/1.1 " + status).contains("\"code\":\"" + code + "\"");
             }
         }
@@ -171,8 +171,8 @@ class PeerPortTest {
             replay.open(PeerPaths.STREAM, RawPeer.handshake(1, 2, 77, 5));
             assertThat(replay.rest()).startsWith("HTTP/1.1 409").contains("replayed",
                     "member 1 has already sent this handshake or a newer one");
-            first.chunk(RawPeer.frame(heartbeat(1, 2, 1)));
-            assertThat(TestPeer.next(peer.received)).isEqualTo(heartbeat(1, 2, 1));
+            first.chunk(RawPeer.frame(emptyAppend(1, 2, 1)));
+            assertThat(TestPeer.next(peer.received)).isEqualTo(emptyAppend(1, 2, 1));
         }
     }
 
@@ -180,8 +180,8 @@ class PeerPortTest {
     void aNewerStreamReplacesTheOlderOne() throws Exception {
         try (RawPeer old = stream(5); RawPeer newer = stream(6)) {
             assertThat(old.rest()).isEmpty();
-            newer.chunk(RawPeer.frame(heartbeat(1, 2, 1)));
-            assertThat(TestPeer.next(peer.received)).isEqualTo(heartbeat(1, 2, 1));
+            newer.chunk(RawPeer.frame(emptyAppend(1, 2, 1)));
+            assertThat(TestPeer.next(peer.received)).isEqualTo(emptyAppend(1, 2, 1));
         }
     }
 
@@ -265,7 +265,7 @@ class PeerPortTest {
 
     @Test
     void aWrongChecksumClosesTheStream() throws Exception {
-        byte[] frame = RawPeer.frame(heartbeat(1, 2, 1));
+        byte[] frame = RawPeer.frame(emptyAppend(1, 2, 1));
         frame[frame.length - 1] ^= 1;
         try (RawPeer raw = stream(1)) {
             assertThat(raw.chunk(frame).rest()).isEmpty();
@@ -284,7 +284,7 @@ class PeerPortTest {
     @Test
     void aFrameWithoutHandshakeIsRejectedAsInvalidHttp() throws Exception {
         try (RawPeer raw = new RawPeer(peer.port)) {
-            assertThat(raw.raw(RawPeer.frame(heartbeat(1, 2, 1))).raw("\r\n\r\n".getBytes(StandardCharsets.UTF_8)).rest())
+            assertThat(raw.raw(RawPeer.frame(emptyAppend(1, 2, 1))).raw("\r\n\r\n".getBytes(StandardCharsets.UTF_8)).rest())
                     .startsWith("HTTP/1.1 400");
         }
         assertThat(peer.received).isEmpty();
@@ -347,8 +347,8 @@ class PeerPortTest {
             for (int i = 0; i < 300; i++) {
                 others.add(new RawPeer(busy.port).open(PeerPaths.STREAM, RawPeer.handshake(9, 2, 7, i)));
             }
-            member.transport.send(heartbeat(1, 2, 8));
-            assertThat(TestPeer.next(busy.received)).isEqualTo(heartbeat(1, 2, 8));
+            member.transport.send(emptyAppend(1, 2, 8));
+            assertThat(TestPeer.next(busy.received)).isEqualTo(emptyAppend(1, 2, 8));
             assertThat(busy.counter("raftd_peer_refused", "too_many_connections")).isGreaterThan(280);
             for (RawPeer other : others) {
                 other.close();
@@ -367,9 +367,9 @@ class PeerPortTest {
                     accepted.getOutputStream().write("HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
                     TestPeer.connect(sender, other);
                     for (int i = 0; i < 100 || !sender.unreachable.contains(1L); i++) {
-                        sender.transport.send(Message.builder(MessageType.MSG_HEARTBEAT).from(2).to(1).context(new byte[90_000]).build());
-                        sender.transport.send(heartbeat(2, 3, i));
-                        assertThat(TestPeer.next(other.received)).isEqualTo(heartbeat(2, 3, i));
+                        sender.transport.send(Message.builder(MessageType.MSG_HEARTBEAT_RESP).from(2).to(1).context(new byte[90_000]).build());
+                        sender.transport.send(emptyAppend(2, 3, i));
+                        assertThat(TestPeer.next(other.received)).isEqualTo(emptyAppend(2, 3, i));
                     }
                     assertThat(sender.unreachable).doesNotContain(3L);
                 }

@@ -140,9 +140,9 @@ public final class TestPeer implements AutoCloseable, Transport.MessageReceiver,
     static void connect(TestPeer from, TestPeer to) {
         try {
             do {
-                from.transport.send(HttpTransportTest.heartbeat(from.id, to.id, 0));
+                from.transport.send(HttpTransportTest.emptyAppend(from.id, to.id, 0));
             } while (to.received.poll(50, TimeUnit.MILLISECONDS) == null);
-            Message last = HttpTransportTest.heartbeat(from.id, to.id, (1L << 62) - 1);
+            Message last = HttpTransportTest.emptyAppend(from.id, to.id, (1L << 62) - 1);
             from.transport.send(last);
             while (!next(to.received).equals(last)) {
                 // skip the messages sent above
