@@ -200,6 +200,7 @@ public final class RawNode {
     }
 
     /// Makes a committed configuration change take effect. Call it when applying the entry, unless the application rejects the change.
+    /// With asynchronous writes, skip an entry that a snapshot has overtaken: the node already has the snapshot's configuration.
     ///
     /// @return the new configuration, for the next snapshot
     public ConfState applyConfChange(ConfChangeI change) {

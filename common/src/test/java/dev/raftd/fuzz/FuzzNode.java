@@ -224,8 +224,8 @@ final class FuzzNode {
     }
 
     private void apply(Entry e) {
-        if (options.async() && e.index() <= applied) {
-            return; // a snapshot that was installed in the meantime contains these entries
+        if (options.async() && e.index() <= Math.max(applied, raw().logState().unstable().snapshotIndex())) {
+            return; // a snapshot that has arrived in the meantime contains these entries
         }
         Invariants.check(e.index() == applied + 1, "node %d applies %d after %d", id, e.index(), applied);
         applied = e.index();

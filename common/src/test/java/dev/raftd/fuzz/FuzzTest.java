@@ -3,7 +3,7 @@ package dev.raftd.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.raftpb.MessageType;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
@@ -18,7 +18,7 @@ final class FuzzTest {
     private static final long SEEDS = Long.getLong("fuzz.seeds", Boolean.getBoolean("full") ? FULL_SEEDS : 300);
     private static final int STEPS = 3_000;
 
-    private final Map<MessageType, Integer> committingRuns = new ConcurrentHashMap<>();
+    private final Set<MessageType> committingTypes = ConcurrentHashMap.newKeySet();
 
     @Test
     void invariantsHoldAfterEveryStepOfEverySeed() {
@@ -29,9 +29,8 @@ final class FuzzTest {
         seeds.parallel().forEach(seed -> (run(seed) ? recovered : stuck).increment());
         assertThat(stuck.sum()).as("runs that did not recover; %d others did", recovered.sum()).isLessThanOrEqualTo(recovered.sum() / 100);
         assertThat(recovered.sum() + stuck.sum()).isPositive();
-        System.out.println("runs in which a message advanced a commit index: " + committingRuns);
         if (only == null && SEEDS >= FULL_SEEDS) {
-            assertThat(committingRuns).containsKeys(MessageType.MSG_PRE_VOTE, MessageType.MSG_PRE_VOTE_RESP);
+            assertThat(committingTypes).contains(MessageType.MSG_PRE_VOTE, MessageType.MSG_PRE_VOTE_RESP);
         }
     }
 
@@ -39,7 +38,7 @@ final class FuzzTest {
         try {
             FuzzRun run = new FuzzRun(seed);
             boolean hasRecovered = run.run(STEPS);
-            run.committingTypes.forEach(type -> committingRuns.merge(type, 1, Integer::sum));
+            committingTypes.addAll(run.committingTypes);
             return hasRecovered;
         } catch (Throwable e) {
             throw new AssertionError("seed " + seed + " (repeat it with -Dfuzz.seed=" + seed + "): " + e.getMessage(), e);

@@ -16,11 +16,14 @@ record Options(int initialVoters, boolean async, boolean preVote, boolean checkQ
         boolean checkQuorum = random.nextBoolean();
         long maxSizePerMsg = pick(random, 0, 60, 200, Config.NO_LIMIT);
         long inflightBytes = maxSizePerMsg == Config.NO_LIMIT ? 0 : pick(random, 0, Math.max(maxSizePerMsg, 1), 4 * maxSizePerMsg + 1, 0);
-        return new Options(1 + random.nextInt(5), random.nextBoolean(), random.nextBoolean(), checkQuorum,
+        // the commit index in a pre-vote matters only if a leader fails in the middle of a configuration change
+        boolean isChurning = random.nextInt(4) == 0;
+        return new Options(1 + random.nextInt(5), random.nextBoolean(), isChurning || random.nextBoolean(), checkQuorum,
                 checkQuorum && random.nextInt(4) == 0, random.nextBoolean(), random.nextInt(4) == 0, 3 + random.nextInt(8), maxSizePerMsg,
                 pick(random, 0, 1, 100, Config.NO_LIMIT), pick(random, 0, 100, 1_000, 0), 1 + random.nextInt(8), inflightBytes,
-                sometimes(random, 0.1), sometimes(random, 0.1), random.nextBoolean(), sometimes(random, 0.01), sometimes(random, 0.01),
-                sometimes(random, 0.02), sometimes(random, 0.02), sometimes(random, 0.01), random.nextInt(4) != 0, pick(random, 0, 0, 1, 150));
+                sometimes(random, 0.1), sometimes(random, 0.1), random.nextBoolean(), isChurning ? 0.005 : sometimes(random, 0.01),
+                sometimes(random, 0.01), isChurning ? 0.15 : sometimes(random, 0.02), sometimes(random, 0.02), sometimes(random, 0.01),
+                isChurning || random.nextBoolean(), pick(random, 0, 0, 1, 150));
     }
 
     private static long pick(SplittableRandom random, long... values) {

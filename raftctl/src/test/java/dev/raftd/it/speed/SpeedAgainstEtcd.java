@@ -18,14 +18,16 @@ import org.junit.jupiter.api.io.TempDir;
 final class SpeedAgainstEtcd {
     /// The parts that the name `speed` stands for.
     private static final List<String> SPEED = List.of("rates", "start", "first", "idle", "memory", "kubernetes");
-    private static final List<String> PARTS = List.of(System.getProperty("speed.parts", "speed,store,fairness,failover,restart").split(",", -1));
+    private static final List<String> PARTS = List
+            .of(System.getProperty("speed.parts", "speed,store,fairness,failover,restart").split(",", -1));
 
     @Test
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void measure(@TempDir Path dir) throws Exception {
         assertThat(PARTS).as("speed.parts")
                 .allSatisfy(
-                        part -> assertThat(part).isIn("speed", "store", "fairness", "failover", "restart", "rates", "start", "first", "idle", "memory",
+                        part -> assertThat(part).isIn("speed", "store", "fairness", "failover", "restart", "rates", "start", "first",
+                                "idle", "memory",
                                 "kubernetes"));
         Program.checkChosen();
         List<String> parts = PARTS.contains("speed") ? SPEED : PARTS;

@@ -23,8 +23,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
-/// Makes gRPC calls with small messages to raftd's own server, one at a time. It needs almost no class that the server does not load
-/// anyway, which a complete client would add to every start. Confined to one thread.
+/// Makes gRPC calls with small messages to raftd's own server, one at a time. The build trains the AOT cache with it.
+/// Confined to one thread.
 @NullMarked
 public final class SequentialCalls {
     private static final int PREFIX_BYTES = 5;

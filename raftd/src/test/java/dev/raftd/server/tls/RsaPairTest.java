@@ -29,7 +29,8 @@ class RsaPairTest {
             BigInteger[] parts = {key.getPublicExponent(), key.getPrimeP(), key.getPrimeQ(), key.getPrimeExponentP(),
                     key.getPrimeExponentQ(), key.getCrtCoefficient()};
             parts[damaged] = parts[damaged].flipBit(5);
-            var spec = new RSAPrivateCrtKeySpec(key.getModulus(), parts[0], key.getPrivateExponent(), parts[1], parts[2], parts[3], parts[4],
+            var spec = new RSAPrivateCrtKeySpec(key.getModulus(), parts[0], key.getPrivateExponent(), parts[1], parts[2], parts[3],
+                    parts[4],
                     parts[5]);
             assertThat(Credentials.matches(KeyFactory.getInstance("RSA").generatePrivate(spec), pair.getPublic())).as("part %d", damaged)
                     .isFalse();

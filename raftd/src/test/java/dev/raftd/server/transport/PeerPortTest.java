@@ -367,7 +367,8 @@ class PeerPortTest {
                     accepted.getOutputStream().write("HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
                     TestPeer.connect(sender, other);
                     for (int i = 0; i < 100 || !sender.unreachable.contains(1L); i++) {
-                        sender.transport.send(Message.builder(MessageType.MSG_HEARTBEAT_RESP).from(2).to(1).context(new byte[90_000]).build());
+                        sender.transport
+                                .send(Message.builder(MessageType.MSG_HEARTBEAT_RESP).from(2).to(1).context(new byte[90_000]).build());
                         sender.transport.send(emptyAppend(2, 3, i));
                         assertThat(TestPeer.next(other.received)).isEqualTo(emptyAppend(2, 3, i));
                     }
