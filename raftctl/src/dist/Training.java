@@ -26,7 +26,7 @@ final class Training implements AutoCloseable {
     private static final String PASSWORD = "training";
     private static final String KEYTOOL = "-genkeypair -alias ca -keyalg RSA -keysize 2048 -sigalg SHA256withRSA -dname CN=training"
             + " -validity 3650 -ext bc:c -ext san=ip:127.0.0.1 -keystore ca.p12 -storepass " + PASSWORD;
-    private static final String MEMBER = "etcd --peers 1=%s,2=%s,3=%s --snapshot-log-size 12MiB --cert-file ca.crt --key-file ca.key"
+    private static final String MEMBER = " --snapshot-log-size 12MiB --cert-file ca.crt --key-file ca.key"
             + " --trusted-ca-file ca.crt --client-cert-auth --peer-cert-file peer.crt --peer-key-file peer.key"
             + " --peer-trusted-ca-file ca.crt --listen-client ";
     /// `bench get` first writes its keys. That leaves a snapshot, an index file and a log to replay.
@@ -78,10 +78,12 @@ final class Training implements AutoCloseable {
     }
 
     void run() throws IOException, InterruptedException {
-        createCertificates();
+        if (!createCertificates()) {
+            return;
+        }
         List<String> urls = freeUrls(7);
         String secureUrl = secure(urls.get(6));
-        String member = MEMBER.formatted(secure(urls.get(3)), secure(urls.get(4)), urls.get(5));
+        String member = "etcd --peers 1=%s,2=%s,3=%s".formatted(secure(urls.get(3)), secure(urls.get(4)), urls.get(5)) + MEMBER;
         String first = member + urls.get(0) + "," + secureUrl + " --id 1 --name m1";
         Run founder = start("raftd", UNTRAINED, first);
         Run second = start("raftd", UNTRAINED, member + urls.get(1) + " --id 2 --name m2");
@@ -126,16 +128,18 @@ final class Training implements AutoCloseable {
     }
 
     /// Member 1 uses both usual kinds of keys: it serves clients with the RSA key of the CA, and peers with an ECDSA key.
-    private void createCertificates() throws IOException, InterruptedException {
-        finish(runtimeTool("keytool", KEYTOOL), "raftd");
+    private boolean createCertificates() throws IOException, InterruptedException {
         try {
+            finish(runtimeTool("keytool", KEYTOOL), "raftd");
             KeyStore store = KeyStore.getInstance(work.resolve("ca.p12").toFile(), PASSWORD.toCharArray());
             writePem("ca.crt", "CERTIFICATE", store.getCertificate("ca").getEncoded());
             writePem("ca.key", "PRIVATE KEY", store.getKey("ca", PASSWORD.toCharArray()).getEncoded());
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             System.out.println("raftd may start slower: its AOT training has no certificate: " + e.getMessage());
+            return false;
         }
         finish(start("raftd", UNTRAINED, "certs --dir . --member peer=127.0.0.1"), "raftd");
+        return Files.exists(work.resolve("peer.crt"));
     }
 
     private void writePem(String file, String label, byte[] der) throws IOException {

@@ -234,7 +234,7 @@ final class Replication {
     }
 
     /// Handles the result of sending a snapshot. The leader then sends nothing more until the peer acknowledges the snapshot or responds to
-    /// a heartbeat.
+    /// a heartbeat, or until the next probe of a paced leader.
     void handleSnapshotStatus(Message m, Progress pr) {
         if (pr.state() != ProgressState.SNAPSHOT) {
             return;

@@ -58,13 +58,13 @@ final class TypicalCalls {
                 return true;
             }
         };
-        for (String path : List.of("/health", "/readyz", "/livez", "/metrics")) {
-            URI.create("https://127.0.0.1:" + numbers[0] + path).toURL().openStream().close();
-        }
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             for (Future<Boolean> result : threads.invokeAll(Collections.nCopies(numbers[1], client))) {
                 result.get();
             }
+        }
+        for (String path : List.of("/health", "/readyz", "/livez", "/metrics")) {
+            URI.create("https://127.0.0.1:" + numbers[0] + path).toURL().openStream().close();
         }
     }
 

@@ -117,19 +117,19 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         }
     }
 
-    /// Binds addresses. Clients can connect, but are not served before [#accept] is called.
+    /// Binds addresses. Clients can connect, but are not served before [#acceptHttp] is called.
     public SecurablePort port(ListenerRole role) {
         return (host, port, tls) -> listeners.bind(host, port, listeners.secured(tls, channel -> serve(channel, role)));
     }
 
-    /// Starts serving clients on all bound addresses.
+    /// Starts serving all clients at once, for a port that has no catch-up to wait for.
     public void accept() {
         takeCalls();
         completeArrival();
         acceptHttp();
     }
 
-    /// Like [#accept], but gRPC clients wait for [#takeCalls], and health checks fail until [#completeArrival].
+    /// Starts serving all bound addresses. gRPC clients wait for [#takeCalls], and health checks fail until [#completeArrival].
     public void acceptHttp() {
         listeners.accept();
     }

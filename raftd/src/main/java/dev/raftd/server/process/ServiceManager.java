@@ -9,6 +9,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
 /// Reports the process's state to systemd, as a unit with `Type=notify` expects. Does nothing unless `NOTIFY_SOCKET` is set.
@@ -40,6 +41,11 @@ public final class ServiceManager {
         isEnding = false;
         status(text);
         isEnding = true;
+    }
+
+    /// Asks for more time, because the unit's timeout is meant for an ordinary start.
+    public static void extendStart() {
+        notify("EXTEND_TIMEOUT_USEC=" + TimeUnit.MINUTES.toMicros(15));
     }
 
     /// @param state such as `READY=1`

@@ -91,6 +91,7 @@ final class ReadyProcessor implements ReadyHandler {
     private final ClusterEvents events;
     private final DiskStallDetector disk;
     private final PromotionDriver promotions;
+    final BacklogSender backlogs;
     final InjectedFaults faults;
     private final RemovalShutdown removalShutdown;
     private final Map<Long, String> bootstrapPeerUrls;
@@ -116,6 +117,7 @@ final class ReadyProcessor implements ReadyHandler {
 
         disk = new DiskStallDetector(storage.writer);
         promotions = new PromotionDriver(this, new Promotions(config.timing().electionTicks()), config.logger());
+        backlogs = new BacklogSender(raft, parts.transport::isBusy);
         faults = new InjectedFaults(raft, storage.writer, config.timing().tickMillis());
         parts.instruments.overwritten().start(raft);
         removalShutdown = new RemovalShutdown(self, config.timing().electionTicks());
@@ -514,6 +516,7 @@ final class ReadyProcessor implements ReadyHandler {
         if (!ready.entries().isEmpty()) {
             parts.instruments.overwritten().appended(ready.entries(), view.term(), view.store().appliedIndex());
             proposals.inLog(ready.entries());
+            backlogs.appended(ready.entries());
         }
     }
 

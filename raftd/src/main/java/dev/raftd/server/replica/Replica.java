@@ -104,7 +104,6 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     final RawNode raft;
     final ReadyProcessor processor;
     final Node node;
-    private final BacklogSender backlogs;
     private final Inbox inbox;
     final LeaderMonitor monitor;
     private final StateComparison comparison;
@@ -161,7 +160,6 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         raft = core.rawNode(instruments.recorder(), gate, store.appliedIndex(), bootstrap.founders());
         committedAtStartup = raft.basicStatus().commit();
         transport = new CountingTransport(environment.transport.apply(this), instruments.traffic());
-        backlogs = new BacklogSender(raft, transport);
         writer = new LogWriter(self, log, files, new LoopNotifier(), background, config.limits().compaction().pause(), nanoTime, counters,
                 journeys);
         Compactor compactor = new Compactor(config.limits().compaction(), files, writer, background, this::runOnLoop,
@@ -283,7 +281,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
             more |= processor.leases().expire();
             more |= processor.leases().checkpoint();
             more |= endRecovery();
-            more |= backlogs.step();
+            more |= processor.backlogs.step();
             return monitor.run(nowNanos) || more;
         } catch (RuntimeException | Error failure) {
             recordCrash(failure);

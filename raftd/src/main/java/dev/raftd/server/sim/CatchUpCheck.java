@@ -153,7 +153,7 @@ final class CatchUpCheck {
         }
     }
 
-    /// Called after a turn of a loop that applied nothing, with the size of the entries that it read from the log.
+    /// Called after a turn of a loop that neither appended nor applied, with the size of the entries that it read from the log.
     void readInTurn(SimProcess process, long bytes) {
         if (process.id() == leader.id() && bytes > 0) {
             readBytes += bytes;

@@ -1,6 +1,7 @@
 package dev.raftd.server.sim;
 
 import dev.raftd.api.StatusResponse;
+import dev.raftd.raft.LogState;
 import dev.raftd.raft.StateType;
 import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.kv.StoreView;
@@ -298,11 +299,15 @@ final class SimProcess {
     }
 
     private boolean loop() {
-        long applied = turns().store().appliedIndex();
+        CatchUpCheck check = world.rules.catchUp;
+        if (check == null) {
+            return turns().loop(localNanos());
+        }
+        LogState before = turns().log();
         long readBytes = turns().readLogBytes();
         boolean more = turns().loop(localNanos());
-        if (world.rules.catchUp != null && turns().store().appliedIndex() == applied) {
-            world.rules.catchUp.readInTurn(this, turns().readLogBytes() - readBytes);
+        if (turns().log().applied() == before.applied() && turns().log().lastIndex() == before.lastIndex()) {
+            check.readInTurn(this, turns().readLogBytes() - readBytes);
         }
         return more;
     }

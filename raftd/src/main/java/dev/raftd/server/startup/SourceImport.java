@@ -94,8 +94,7 @@ final class SourceImport {
             loggedNanos = System.nanoTime();
             LOG.info("{}", detail);
             ServiceManager.status(detail);
-            // the unit's timeout is meant for an ordinary start
-            ServiceManager.notify("EXTEND_TIMEOUT_USEC=" + TimeUnit.MINUTES.toMicros(15));
+            ServiceManager.extendStart();
         }
     }
 }

@@ -204,6 +204,11 @@ public final class HttpTransport implements Transport, AutoCloseable {
         return addresses;
     }
 
+    /// The most that this process has received of one snapshot.
+    public long snapshotBytesMax() {
+        return metrics.snapshotBytesMax.get();
+    }
+
     /// The URLs of the other members.
     public List<String> peerUrls() {
         return links.values().stream().map(PeerLink::url).toList();

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.DoubleConsumer;
 import java.util.stream.DoubleStream;
 import org.slf4j.Logger;
@@ -30,6 +31,8 @@ final class PeerMetrics {
     private final Counter badFrames;
     private final Counter dropped;
     private final Counter snapshots;
+    /// The furthest that a received snapshot has got, so that a transfer that keeps failing does not count as progress.
+    final LongAccumulator snapshotBytesMax = new LongAccumulator(Math::max, 0);
     private final Histogram roundTrips;
     private final Histogram echoes;
     private final Counter sentFailures;

@@ -77,6 +77,7 @@ final class SnapshotReceiver {
             throw new BadFrameException(FrameFault.SNAPSHOT_SIZE,
                     "a snapshot exceeds its announced size of " + name.sizeBytes() + " bytes");
         }
+        server.metrics().snapshotBytesMax.accumulate(arrivedBytes);
         chunks.add(chunk);
     }
 

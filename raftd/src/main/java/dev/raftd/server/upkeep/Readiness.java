@@ -12,17 +12,21 @@ import org.jspecify.annotations.Nullable;
 /// Decides when a member that has just started opens to its clients. Has no clock, and is confined to one thread.
 ///
 /// A linearizable read is answered when the member has the entries that were committed before it. More arrive meanwhile, so the member has
-/// caught up only when a read is quick, or no quicker than the one before.
+/// caught up only when a read is quick. A distant member has no quick reads, so it waits until they stop getting quicker.
 final class Readiness {
-    /// How long gRPC clients wait for a member that is not catching up: it has no leader, or cannot publish its URLs.
+    /// How long gRPC clients wait for a member that is not catching up: it has no leader, is stuck, or cannot publish its URLs.
     static final long WAIT_MILLIS = 3_000;
+    /// How long a catch-up may make no progress, or answer reads only slowly. The leader may have to write a snapshot first.
+    static final long PATIENCE_MILLIS = 30_000;
     private static final long QUICK_READ_MILLIS = 50;
+    private static final long DISTANT_READ_MILLIS = 500;
 
     /// @param hasLeader   whether it knows a leader, and can send to it
     /// @param isPublished whether its store has its client URLs
     /// @param isReady     whether it is published, has a leader, and waits for no promotion
     /// @param isRefusing  whether it answers every request with the reason why it does not serve
-    record Facts(boolean hasLeader, boolean isPublished, boolean isReady, boolean isRefusing) {}
+    /// @param progress    grows while it applies entries or receives a snapshot
+    record Facts(boolean hasLeader, boolean isPublished, boolean isReady, boolean isRefusing, long progress) {}
 
     enum Milestone {
         TAKES_CALLS,
@@ -39,6 +43,9 @@ final class Readiness {
     private @Nullable CompletableFuture<Result<?>> read;
     private long readStartMillis;
     private long lastReadMillis = Long.MAX_VALUE;
+    private long answeredReadsMillis;
+    private long progress;
+    private long progressMillis;
     private long waitStartMillis;
     private boolean hasCaughtUp;
 
@@ -48,6 +55,7 @@ final class Readiness {
         this.startMillis = startMillis;
         this.readyTimeoutMillis = readyTimeoutMillis == 0 ? Long.MAX_VALUE : readyTimeoutMillis;
         this.reads = reads;
+        progressMillis = startMillis;
         waitStartMillis = startMillis;
     }
 
@@ -57,8 +65,12 @@ final class Readiness {
             readEnded(read.join(), nowMillis - readStartMillis);
             read = null;
         }
+        if (facts.progress != progress) {
+            progress = facts.progress;
+            progressMillis = nowMillis;
+        }
         boolean isCatchingUp = facts.hasLeader && !hasCaughtUp;
-        if (isCatchingUp) {
+        if (isCatchingUp && nowMillis - progressMillis < PATIENCE_MILLIS) {
             waitStartMillis = nowMillis;
         }
         if (isCatchingUp && read == null) {
@@ -82,6 +94,10 @@ final class Readiness {
         return now;
     }
 
+    boolean hasCaughtUp() {
+        return hasCaughtUp;
+    }
+
     boolean isOver() {
         return reached.size() == Milestone.values().length;
     }
@@ -92,7 +108,9 @@ final class Readiness {
             hasCaughtUp = !EnumSet.of(ErrorCode.TIMEOUT, ErrorCode.NO_LEADER, ErrorCode.OVERLOADED).contains(failure.code());
             lastReadMillis = Long.MAX_VALUE;
         } else {
-            hasCaughtUp = millis <= QUICK_READ_MILLIS || millis >= lastReadMillis;
+            answeredReadsMillis += millis;
+            hasCaughtUp = millis <= QUICK_READ_MILLIS
+                    || (millis >= lastReadMillis && (millis <= DISTANT_READ_MILLIS || answeredReadsMillis >= PATIENCE_MILLIS));
             lastReadMillis = millis;
         }
     }

@@ -125,7 +125,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
     /// Adds the tasks of a member that serves clients.
     public void startServing() {
         Readiness readiness = new Readiness(tasks.now(), config.process().readyTimeout().toMillis(), this::read);
-        tasks.start(List.of(Task.of("the report to systemd", TIMER, 0, SECOND, () -> ServiceManager.status(status())),
+        tasks.start(List.of(Task.of("the report to systemd", TIMER, 0, SECOND, this::reportStatus),
                 member.addresses.task(), new Task(OPENING, TIMER, 0, () -> openToClients(readiness))));
     }
 
@@ -211,6 +211,14 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
         return member.replica.view().store().usage().indexBytes();
     }
 
+    private void reportStatus() {
+        ServiceManager.status(status());
+        if (!ports.clients.takesCalls() && member.replica.leader() != 0) {
+            // a restart would begin the transfer of a large snapshot again
+            ServiceManager.extendStart();
+        }
+    }
+
     private String status() {
         MemberView view = member.replica.view();
         String alarms = member.replica.instruments().alarms().list().stream().map(alarm -> "; alarm " + alarm.code()).collect(joining());
@@ -244,7 +252,8 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
         Replica replica = member.replica;
         long leader = replica.leader();
         boolean hasLeader = leader != 0 && ports.peers.links().stream().noneMatch(link -> link.peer() == leader && !link.connected());
-        var facts = new Readiness.Facts(hasLeader, replica.isPublished(), replica.isReady(), replica.requests().notServingReason() != null);
+        var facts = new Readiness.Facts(hasLeader, replica.isPublished(), replica.isReady(), replica.requests().notServingReason() != null,
+                replica.view().store().appliedIndex() + ports.peers.snapshotBytesMax());
         for (Readiness.Milestone milestone : readiness.advance(tasks.now(), facts)) {
             switch (milestone) {
                 case TAKES_CALLS -> {
@@ -252,7 +261,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
                     LOG.info("serving client traffic");
                 }
                 case HEALTHY -> ports.clients.completeArrival();
-                case READY -> reportReady(hasLeader && facts.isReady());
+                case READY -> reportReady(readiness.hasCaughtUp() && facts.isReady());
             }
         }
         return readiness.isOver() ? NEVER : READY_CHECK_MILLIS;
@@ -262,7 +271,8 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
     private void reportReady(boolean servesAll) {
         if (!servesAll) {
             // the text up to the semicolon is etcd's; test suites look for it
-            LOG.warn("startEtcd: timed out waiting for the ready notification; until there is a leader, only serializable reads succeed");
+            LOG.warn("startEtcd: timed out waiting for the ready notification; until this member has caught up with a leader, "
+                    + "only serializable reads succeed");
         }
         LOG.info("ready to serve client requests");
         ServiceManager.status(status());

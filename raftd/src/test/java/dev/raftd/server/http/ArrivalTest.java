@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.server.net.ListenerRole;
 import dev.raftd.server.tls.TestPki;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -36,7 +37,7 @@ class ArrivalTest {
     ArrivalTest() throws IOException {
         port = server.port(ListenerRole.CLIENTS).bind("127.0.0.1", 0, null);
         server.acceptHttp();
-        socket = new Socket("127.0.0.1", port);
+        socket = new Socket(InetAddress.getLoopbackAddress(), port);
         client = new RawHttp2Client(socket);
         TestPki.await(() -> List.copyOf(server.channels).stream().filter(channel -> channel.pipeline().get(HeldConnection.class) != null)
                 .findAny());

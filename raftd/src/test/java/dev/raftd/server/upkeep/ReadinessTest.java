@@ -16,9 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ReadinessTest {
-    private static final Facts ALONE = new Facts(false, true, false, false);
-    private static final Facts LED = new Facts(true, true, true, false);
-    private static final Facts UNPUBLISHED = new Facts(true, false, false, false);
+    private static final Facts ALONE = new Facts(false, true, false, false, 0);
+    private static final Facts LED = new Facts(true, true, true, false, 0);
+    private static final Facts UNPUBLISHED = new Facts(true, false, false, false, 0);
 
     private final List<CompletableFuture<Result<?>>> reads = new ArrayList<>();
     private Readiness readiness = withTimeout(0);
@@ -62,10 +62,29 @@ class ReadinessTest {
         assertThat(readTakes(300, LED)).containsExactly(TAKES_CALLS, HEALTHY, READY);
     }
 
+    private static Facts ledAt(long progress) {
+        return new Facts(true, true, true, false, progress);
+    }
+
     @Test
-    void noTimeoutCutsACatchUpShort() {
+    void aMemberThatDoesNotGainOnTheLeaderOpensOnlyAfterALongTime() {
+        for (int i = 1; i < Readiness.PATIENCE_MILLIS / 2_000; i++) {
+            assertThat(readTakes(2_000, ledAt(i))).isEmpty();
+        }
+        assertThat(readTakes(2_000, ledAt(100))).containsExactly(TAKES_CALLS, HEALTHY, READY);
+    }
+
+    @Test
+    void aMemberThatIsStuckTakesCallsButIsNotHealthy() {
+        assertThat(after(Readiness.PATIENCE_MILLIS - 1, LED)).isEmpty();
+        assertThat(readFails(ErrorCode.TIMEOUT)).containsExactly(TAKES_CALLS);
+    }
+
+    @Test
+    void noTimeoutEndsACatchUpThatMakesProgress() {
         readiness = withTimeout(5_000);
         for (int i = 0; i < 100; i++) {
+            assertThat(after(0, ledAt(i))).isEmpty();
             assertThat(readFails(ErrorCode.TIMEOUT)).isEmpty();
         }
         assertThat(after(100, ALONE)).as("during an election").isEmpty();
@@ -97,6 +116,6 @@ class ReadinessTest {
     @Test
     void aMemberThatCannotCatchUpGivesItsClientsTheReason() {
         assertThat(readFails(ErrorCode.NO_SPACE)).contains(TAKES_CALLS);
-        assertThat(withTimeout(0).advance(0, new Facts(false, true, false, true))).containsExactly(TAKES_CALLS);
+        assertThat(withTimeout(0).advance(0, new Facts(false, true, false, true, 0))).containsExactly(TAKES_CALLS);
     }
 }
