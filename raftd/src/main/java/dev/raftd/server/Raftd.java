@@ -34,6 +34,8 @@ import dev.raftd.server.storage.OwnedDirectory;
 import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.StorageException;
+import dev.raftd.server.tls.CryptoWarmup;
+import dev.raftd.server.tls.TlsSettings;
 import dev.raftd.server.upkeep.TaskTable;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -81,6 +83,9 @@ public final class Raftd implements StartHost.Attempt {
     ///
     /// @param onListening receives a status line to print once the ports are open
     public static int run(RealHost host, Consumer<String> onListening) throws Exception {
+        if (!host.config.security().tls().equals(TlsSettings.BothPorts.NONE)) {
+            CryptoWarmup.start();
+        }
         new StartRun(host.settings(), host, (cluster, repair) -> new Raftd(host, cluster, repair, onListening)).run();
         new CountDownLatch(1).await();
         return ExitStatus.OK;
