@@ -2,6 +2,9 @@ package dev.raftd.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.raftpb.Message;
+import dev.raftd.raftpb.MessageType;
+import dev.raftd.recording.RecordedInput;
 import dev.raftd.recording.Recording;
 import dev.raftd.recording.RecordingException;
 import dev.raftd.recording.Replay;
@@ -12,15 +15,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ReleasedRecordingsTest {
     @ParameterizedTest
-    @ValueSource(strings = {"77fb2349", "cf918151"})
+    @ValueSource(strings = {"77fb2349", "cf918151", "0.6.0"})
     void everyEventReplaysWithoutADifference(String commit) throws IOException, RecordingException {
         Recording recording = Recording.parse(Files.readAllBytes(Libraries.resource(commit, "m1.rec")));
         Replay replay = new Replay(recording);
         long events = 0;
+        boolean hasBacklog = false;
         for (Replay.ReplayStep step = replay.next(); step != null; step = replay.next()) {
             assertThat(step.difference()).as("event %d", step.event().seq()).isNull();
             events++;
+            hasBacklog |= step.event().input() instanceof RecordedInput.LocalRequest(Message m) && m.type() == MessageType.MSG_BEAT;
         }
         assertThat(events).isGreaterThan(100).isEqualTo(recording.eventCount());
+        assertThat(hasBacklog).as("a step of a paced catch-up").isEqualTo(commit.equals("0.6.0"));
     }
 }
