@@ -258,7 +258,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
             switch (milestone) {
                 case TAKES_CALLS -> {
                     ports.clients.takeCalls();
-                    LOG.info("serving client traffic");
+                    LOG.info("serving client traffic{}", readiness.hasCaughtUp() ? "" : " without having caught up; see 'raftctl why'");
                 }
                 case HEALTHY -> ports.clients.completeArrival();
                 case READY -> reportReady(readiness.hasCaughtUp() && facts.isReady());
