@@ -38,6 +38,7 @@ final class CatchUpCheck {
     private long entryBytesMax;
     private long sentBytes;
     private long readBytes;
+    private long turnBytesMax;
     private int writesLeft;
     private int readsLeft = READS_MAX;
 
@@ -71,6 +72,9 @@ final class CatchUpCheck {
         require(leader.isLeader() && leader.turns().status().term() == term, "the leader loses term " + term);
         require(Math.max(sentBytes, readBytes) <= COPIES_MAX * backlogBytes,
                 "the leader reads " + readBytes + " and sends " + sentBytes + " bytes for a backlog of " + backlogBytes);
+        // only now, because the size of an entry is known once it is sent, a turn after it was read
+        require(turnBytesMax <= Math.max(entryBytesMax, world.parameters.limits().flow().backlogStepBytes()),
+                "the leader reads " + turnBytesMax + " bytes in one turn");
     }
 
     private void require(boolean holds, String problem) {
@@ -155,10 +159,9 @@ final class CatchUpCheck {
 
     /// Called after a turn of a loop that neither appended nor applied, with the size of the entries that it read from the log.
     void readInTurn(SimProcess process, long bytes) {
-        if (process.id() == leader.id() && bytes > 0) {
+        if (process.id() == leader.id()) {
             readBytes += bytes;
-            require(bytes <= Math.max(entryBytesMax, world.parameters.limits().flow().backlogStepBytes()),
-                    "the leader reads " + bytes + " bytes in one turn");
+            turnBytesMax = Math.max(turnBytesMax, bytes);
         }
     }
 }
