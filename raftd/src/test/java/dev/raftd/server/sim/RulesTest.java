@@ -80,7 +80,7 @@ class RulesTest {
     }
 
     @Test
-    void aLongBacklogGetsMoreTimeOnlyWhileItShrinksWithEachRoundTrip() {
+    void aLongBacklogGetsMoreTimeOnlyWhileItShrinks() {
         World world = new World(1, SimOptions.DEFAULT);
         RecoveryPhase phase = new RecoveryPhase(world, new Nemesis(world), List.of(), List.of());
         long election = world.parameters.electionNanos();
