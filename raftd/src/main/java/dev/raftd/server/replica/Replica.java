@@ -34,6 +34,7 @@ import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairRequest;
 import dev.raftd.server.repair.RepairRules;
 import dev.raftd.server.reply.Failure;
+import dev.raftd.server.reply.Reply;
 import dev.raftd.server.statecheck.HashRequest;
 import dev.raftd.server.statecheck.HashResponse;
 import dev.raftd.server.statecheck.HashRing;
@@ -518,6 +519,19 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         MemberView now = processor.view();
         MemberInfo me = now.store().members().get(config.self().id());
         return now.leader() != 0 && me != null && isPublished() && !me.plannedRole().willBePromoted();
+    }
+
+    public boolean refusesRequests() {
+        return requests.notServingReason() != null;
+    }
+
+    /// Answers with the applied index once this member has all entries that are committed now, as a linearizable read does.
+    public void awaitCommitted(Reply<Long> reply) {
+        requests.read(false, reply.after((StoreView view) -> {
+            try (view) {
+                reply.ok(view.appliedIndex());
+            }
+        }));
     }
 
     /// Whether the store has the client URLs of this process.

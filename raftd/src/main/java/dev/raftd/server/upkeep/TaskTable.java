@@ -15,7 +15,6 @@ import dev.raftd.server.http.ClientServer;
 import dev.raftd.server.inspect.Alarms;
 import dev.raftd.server.inspect.HistoryFiles;
 import dev.raftd.server.inspect.Inspector;
-import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.net.EventLoops;
 import dev.raftd.server.process.G1Collector;
@@ -238,10 +237,9 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
 
     private CompletableFuture<Result<?>> read() {
         CompletableFuture<Result<?>> answer = new CompletableFuture<>();
-        member.replica.requests().read(false, result -> {
+        member.replica.awaitCommitted(result -> {
             answer.complete(result);
-            if (result instanceof Result.Ok<StoreView>(StoreView view)) {
-                view.close();
+            if (result instanceof Result.Ok<Long>) {
                 tasks.wake(OPENING);
             }
         });
@@ -252,7 +250,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
         Replica replica = member.replica;
         long leader = replica.leader();
         boolean hasLeader = leader != 0 && ports.peers.links().stream().noneMatch(link -> link.peer() == leader && !link.connected());
-        var facts = new Readiness.Facts(hasLeader, replica.isPublished(), replica.isReady(), replica.requests().notServingReason() != null,
+        var facts = new Readiness.Facts(hasLeader, replica.isPublished(), replica.isReady(), replica.refusesRequests(),
                 replica.view().store().appliedIndex() + ports.peers.snapshotBytesMax());
         for (Readiness.Milestone milestone : readiness.advance(tasks.now(), facts)) {
             switch (milestone) {
