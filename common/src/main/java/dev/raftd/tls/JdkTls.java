@@ -11,9 +11,11 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateFactorySpi;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Properties;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /// Lets the JDK's handshakes accept what etcd's accept. These settings exist only for the whole process, so the programs apply them, and
@@ -53,6 +55,9 @@ public final class JdkTls {
     }
 
     private static final class LenientFactory extends CertificateFactorySpi {
+        /// Lets the thousands of connections of one client share its certificates. Each handshake still verifies them.
+        private static final AtomicReferenceArray<@Nullable LenientCertificate> RECENT = new AtomicReferenceArray<>(31);
+
         private final CertificateFactory strict = LenientCertificate.strictFactory();
 
         /// A handshake passes each certificate in DER format, in a stream of its own. So does the runtime's store of CAs.
@@ -61,7 +66,14 @@ public final class JdkTls {
             if (!(in instanceof ByteArrayInputStream one)) {
                 return strict.generateCertificate(in);
             }
-            return new LenientCertificate(one.readAllBytes());
+            byte[] encoded = one.readAllBytes();
+            int slot = Math.floorMod(Arrays.hashCode(encoded), RECENT.length());
+            LenientCertificate certificate = RECENT.get(slot);
+            if (certificate == null || !Arrays.equals(certificate.getEncoded(), encoded)) {
+                certificate = new LenientCertificate(encoded);
+                RECENT.set(slot, certificate);
+            }
+            return certificate;
         }
 
         @Override

@@ -19,6 +19,7 @@ final class BoundedSslHandler extends SslHandler {
     static final int USUAL_BYTES = 32 << 10;
     /// The engine copies the whole unfinished message for each record.
     static final int RECORDS_MAX = 2_048;
+    private static final int RECORD_BYTES_MAX = 19 << 10;
 
     private final Runnable onLargeHandshake;
     /// The input that the engine has taken since it last produced data.
@@ -26,6 +27,7 @@ final class BoundedSslHandler extends SslHandler {
     private int heldRecords;
     private boolean isAborted;
     private boolean hasProduced;
+    private boolean isPaused;
 
     BoundedSslHandler(SSLEngine engine, Executor tasks, Runnable onLargeHandshake) {
         super(engine, tasks);
@@ -53,6 +55,28 @@ final class BoundedSslHandler extends SslHandler {
     public void handlerAdded(ChannelHandlerContext ctx) throws Exception {
         super.handlerAdded(ctx);
         handshakeFuture().addListener(_ -> hasProduced = true);
+    }
+
+    /// A client may send its first request while its certificate is being checked. That input stays in the socket; the base class calls
+    /// this method again after the check.
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object data) throws Exception {
+        if (isPaused) {
+            isPaused = false;
+            ctx.channel().config().setAutoRead(true);
+        }
+        super.channelRead(ctx, data);
+        if (!handshakeFuture().isDone() && actualReadableBytes() > RECORD_BYTES_MAX) {
+            isPaused = true;
+            ctx.channel().config().setAutoRead(false);
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+        if (!isPaused) {
+            super.channelReadComplete(ctx);
+        }
     }
 
     @Override

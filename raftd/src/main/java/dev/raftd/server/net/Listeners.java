@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
@@ -20,6 +21,8 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,14 +31,19 @@ public final class Listeners implements AutoCloseable {
     /// In place of a port: the host is the path of a Unix domain socket.
     public static final int UNIX_PORT = -1;
 
-    private static final int BACKLOG = 1_024;
+    /// The kernel lowers it to its own limit.
+    private static final int BACKLOG = 65_535;
+    /// TCP's probes find a client whose machine has disappeared within five minutes. Unlike a ping, they need no answer from its process.
+    private static final int PROBE_IDLE_SECONDS = 30;
+    private static final int PROBE_INTERVAL_SECONDS = 30;
     private static final long HANDSHAKE_MILLIS = 10_000;
 
     private final EventLoopGroup loops;
     private final byte[] clearTextResponse;
     private final long handshakeMillis;
     private final List<Channel> channels = new ArrayList<>();
-    private final PendingHandshakes handshakes = new PendingHandshakes();
+    private final PendingHandshakes handshakes = new PendingHandshakes(this::pauseOrResume);
+    private final Set<Channel> secured = ConcurrentHashMap.newKeySet();
 
     public Listeners(EventLoopGroup loops) {
         this(loops, new byte[0], HANDSHAKE_MILLIS);
@@ -58,8 +66,16 @@ public final class Listeners implements AutoCloseable {
     public Consumer<Channel> secured(@Nullable ListenerTls tls, Consumer<Channel> serve) {
         return tls == null
                 ? serve
-                : channel -> channel.pipeline()
-                        .addLast(new TlsHandshake(tls, handshakes, channel, serve, clearTextResponse, handshakeMillis));
+                : channel -> {
+                    secured.add(channel.parent());
+                    channel.pipeline().addLast(new TlsHandshake(tls, handshakes, channel, serve, clearTextResponse, handshakeMillis));
+                };
+    }
+
+    private void pauseOrResume() {
+        synchronized (secured) {
+            secured.stream().filter(Channel::isOpen).forEach(listener -> listener.config().setAutoRead(!handshakes.isPaused()));
+        }
     }
 
     /// Binds an address. Clients can connect, but are not served before [#accept] is called.
@@ -76,6 +92,10 @@ public final class Listeners implements AutoCloseable {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true);
+        if (Epoll.isAvailable()) {
+            tcp.childOption(EpollChannelOption.TCP_KEEPIDLE, PROBE_IDLE_SECONDS).childOption(EpollChannelOption.TCP_KEEPINTVL,
+                    PROBE_INTERVAL_SECONDS);
+        }
         return ((InetSocketAddress) bind(tcp, new InetSocketAddress(host, port), serve).localAddress()).getPort();
     }
 

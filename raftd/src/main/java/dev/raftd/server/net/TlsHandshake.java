@@ -41,6 +41,7 @@ public final class TlsHandshake extends ByteToMessageDecoder {
     private final @Nullable InetAddress address;
     private final String remote;
     private final Future<?> deadline;
+    private final ChannelFutureListener onClose = _ -> end();
     private boolean isDecided;
 
     /// @param clearTextResponse sent to a client that may not use clear text but does
@@ -59,7 +60,7 @@ public final class TlsHandshake extends ByteToMessageDecoder {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         pending.add(remote, channel);
-        channel.closeFuture().addListener(_ -> end());
+        channel.closeFuture().addListener(onClose);
     }
 
     private void end() {
@@ -126,7 +127,7 @@ public final class TlsHandshake extends ByteToMessageDecoder {
     private void start(TlsSession session) {
         if (channel.isOpen()) {
             BoundedSslHandler handler = new BoundedSslHandler(session.engine(), pending.executor(channel),
-                    () -> pending.addLarge(remote, channel));
+                    pending.largeHandshake(remote, channel));
             handler.setHandshakeTimeoutMillis(0);
             channel.pipeline().addLast(handler.output(), new Completion(session));
             channel.pipeline().replace(this, null, handler);
@@ -135,6 +136,8 @@ public final class TlsHandshake extends ByteToMessageDecoder {
     }
 
     private void handOver(ChannelHandlerContext ctx) {
+        pending.progressed();
+        channel.closeFuture().removeListener(onClose);
         end();
         serve.accept(channel);
         ctx.fireChannelActive();
