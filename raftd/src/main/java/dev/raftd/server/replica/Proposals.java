@@ -87,6 +87,10 @@ final class Proposals {
     /// The proposed writes that have yet to report their entry, by their data.
     private final Map<ByteBuffer, ReportingAppend> unreported = new HashMap<>();
     private long lastSequence;
+    /// The size of the writes that are proposed, but not answered.
+    private long proposedBytes;
+    private boolean isWindowFull;
+    private boolean hasWindowOpened;
 
     Proposals(long self, long incarnation, Counters counters, JourneyRecorder journeys) {
         this.self = self;
@@ -104,14 +108,16 @@ final class Proposals {
         held.add(write);
     }
 
-    /// Proposes all held writes in batches, because each proposal costs the leader one round of MsgApps, regardless of its size.
+    /// Proposes held writes in batches, because each proposal costs the leader one round of MsgApps, regardless of its size.
     ///
     /// @param raft proposes entries to the core
     /// @param full called after a rejection; true if the leader's limit of uncommitted entries caused it, false if there is no leader
     ///             or a leadership transfer is in progress
-    void propose(Function<List<Entry>, StepResult> raft, BooleanSupplier full) {
-        List<PendingWrite> writes = held;
-        writes.removeIf(PendingWrite::answered);
+    /// @param windowBytes this member's part of that limit; further writes stay held, because a leader silently drops forwarded ones
+    void propose(Function<List<Entry>, StepResult> raft, BooleanSupplier full, long windowBytes) {
+        List<PendingWrite> all = held;
+        all.removeIf(PendingWrite::answered);
+        List<PendingWrite> writes = all.subList(0, countWithin(all, Math.max(windowBytes, 2 * BATCH_BYTES_MAX)));
         held = new ArrayList<>();
         long now = journeys.now();
         int from = 0;
@@ -120,6 +126,20 @@ final class Proposals {
             propose(writes.subList(from, to), raft, full, now);
             from = to;
         }
+        isWindowFull = writes.size() < all.size();
+        held.addAll(all.subList(writes.size(), all.size()));
+    }
+
+    private int countWithin(List<PendingWrite> writes, long windowBytes) {
+        long bytes = proposedBytes;
+        for (int count = 0; count < writes.size(); count++) {
+            PendingWrite w = writes.get(count);
+            if (!w.proposed && bytes > 0 && bytes + w.data.length > windowBytes) {
+                return count;
+            }
+            bytes += w.proposed ? 0 : w.data.length;
+        }
+        return writes.size();
     }
 
     private static int batchEnd(List<PendingWrite> writes, int from) {
@@ -179,6 +199,13 @@ final class Proposals {
         return held.size();
     }
 
+    /// Whether an answer has made room for held writes since the last call.
+    boolean takeWindowOpened() {
+        boolean opened = hasWindowOpened && hasHeldWrites();
+        hasWindowOpened = false;
+        return opened;
+    }
+
     boolean hasHeldWrites() {
         return !held.isEmpty();
     }
@@ -212,6 +239,7 @@ final class Proposals {
         if (!w.proposed && w.reply instanceof ReportingAppend reporting) {
             unreported.put(ByteBuffer.wrap(w.data), reporting);
         }
+        proposedBytes += w.proposed ? 0 : w.data.length;
         w.proposed = true;
         bySequence.put(w.sequence, w);
     }
@@ -303,9 +331,13 @@ final class Proposals {
         held.removeIf(PendingWrite::answered);
         Invariant.check(byIndex.size() <= bySequence.size() && bySequence.size() <= arrivals.size(),
                 "%d writes have an index and %d are proposed, but %d have a timeout", byIndex.size(), bySequence.size(), arrivals.size());
+        Invariant.check(proposedBytes == 0 || !bySequence.isEmpty(), "%d bytes are proposed, but no write", proposedBytes);
     }
 
-    private static Failure timedOut(PendingWrite w, long leader) {
+    private Failure timedOut(PendingWrite w, long leader) {
+        if (!w.proposed && leader != 0 && isWindowFull) {
+            return Failure.notApplied(ErrorCode.OVERLOADED, "earlier writes were not committed within the request timeout");
+        }
         if (!w.proposed) {
             return Failure.notApplied(ErrorCode.NO_LEADER, "no leader was elected within the request timeout");
         }
@@ -331,7 +363,10 @@ final class Proposals {
         if (w.reply instanceof ReportingAppend) {
             unreported.remove(ByteBuffer.wrap(w.data));
         }
-        bySequence.remove(w.sequence, w);
+        if (bySequence.remove(w.sequence, w)) {
+            proposedBytes -= w.data.length;
+            hasWindowOpened = isWindowFull;
+        }
         byIndex.remove(w.index, w);
         return w.claim();
     }

@@ -59,6 +59,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Confined to the raft loop, except for [#view] and [#tick].
 final class ReadyProcessor implements ReadyHandler {
+    /// The leader's mailbox takes this much from each of four followers.
+    private static final long PROPOSED_BYTES_MAX = 15 << 20;
     /// The components of a replica, all of which exist before the first Ready.
     ///
     /// @param removed called once, when this member was removed and the remaining members can work without it
@@ -440,13 +442,20 @@ final class ReadyProcessor implements ReadyHandler {
         // the previous leader may have dropped. Those must be proposed first, because the store skips writes that arrive out of order.
         if (view.leader() != 0 && now.lead() == view.leader() && now.term() == view.term()) {
             if (proposals.hasHeldWrites() && now.leadTransferee() == 0) {
-                proposals.propose(raft::propose, this::isUncommittedLimitReached);
+                // one part stays free for the entries that a follower has applied before its leader
+                long windowBytes = config.limits().flow().uncommittedBytes() / (view.store().members().size() + 1);
+                proposals.propose(raft::propose, this::isUncommittedLimitReached, Math.min(windowBytes, PROPOSED_BYTES_MAX));
             }
             byte[] context = reads.nextContext(tick);
             if (context != null) {
                 raft.readIndex(context);
             }
         }
+    }
+
+    /// See [Proposals#takeWindowOpened].
+    boolean takeWindowOpened() {
+        return proposals.takeWindowOpened();
     }
 
     /// Called after the core rejected a proposal. Returns whether the limit of uncommitted entries was the reason: a leader that is not

@@ -282,6 +282,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
             more |= processor.leases().expire();
             more |= processor.leases().checkpoint();
             more |= endRecovery();
+            more |= processor.takeWindowOpened();
             more |= processor.backlogs.step();
             return monitor.run(nowNanos) || more;
         } catch (RuntimeException | Error failure) {

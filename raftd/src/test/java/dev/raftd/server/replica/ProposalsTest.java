@@ -1,5 +1,9 @@
 package dev.raftd.server.replica;
 
+import static dev.raftd.server.replica.TestCluster.failure;
+import static dev.raftd.server.replica.TestCluster.ok;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.raftd.api.Outcome;
 import dev.raftd.journey.Stage;
 import dev.raftd.raft.StepResult;
@@ -13,10 +17,6 @@ import dev.raftd.server.kv.Proposal;
 import dev.raftd.server.kv.ProposalOrigin;
 import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.replica.TestCluster.PendingReply;
-import static dev.raftd.server.replica.TestCluster.failure;
-import static dev.raftd.server.replica.TestCluster.ok;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -40,7 +40,7 @@ class ProposalsTest {
         proposals.propose(entries -> {
             assertThat(entries).hasSize(1);
             return result;
-        }, () -> true);
+        }, () -> true, 0);
     }
 
     private void applied(long term, long index) {
@@ -128,7 +128,7 @@ class ProposalsTest {
         proposals.propose(entries -> {
             sizes.add(entries.size());
             return new StepResult.Appended(9, 2, null);
-        }, () -> false);
+        }, () -> false, 0);
         assertThat(sizes).containsExactly(2);
         proposals.applied(new Entry(3, 10), ApplyResult.NOTHING);
         assertThat(write.answer()).isNull();
@@ -143,13 +143,13 @@ class ProposalsTest {
         proposals.propose(entries -> {
             sizes.add(entries.size());
             return new StepResult.Forwarded(2);
-        }, () -> false);
+        }, () -> false, 0);
         assertThat(sizes).containsExactly(1, 1, 1);
     }
 
     @Test
     void aProposalDroppedWithoutALeaderIsRepeated() {
-        proposals.propose(entries -> FULL, () -> false);
+        proposals.propose(entries -> FULL, () -> false, 0);
         assertThat(write.answer()).isNull();
         propose(new StepResult.Appended(9, 2, null));
         proposals.applied(new Entry(3, 9), ApplyResult.NOTHING);
