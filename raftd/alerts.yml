@@ -232,6 +232,14 @@ groups:
           summary: "One client holds very many watches on {{ $labels.instance }}"
           next: "Run 'raftctl why' to see the client, its prefix and the next step."
           cause: "watch_leak; 'raftctl why --explain watch_leak' explains it"
+      - alert: RaftdConnectionsShort
+        expr: raftd_client_trouble{code="connections_short"} == 1
+        for: 2m
+        labels: {severity: warning, why: connections_short}
+        annotations:
+          summary: "{{ $labels.instance }} is running out of room for connections and watches"
+          next: "Run 'raftctl why' to see the limit, the client and the next step."
+          cause: "connections_short; 'raftctl why --explain connections_short' explains it"
       - alert: RaftdLeaseLeak
         expr: raftd_client_trouble{code="lease_leak"} == 1
         for: 2m

@@ -82,6 +82,8 @@ public enum CauseCode {
     WRITE_FLOOD("slow that client down; under Kubernetes, slow down the controller or job that writes the resource"),
     HEAVY_READS("make that client read in pages, or watch instead of reading again"),
     WATCH_LEAK("restart that client, and make it cancel the watches that it no longer needs"),
+    CONNECTIONS_SHORT("make that client close the connections and watches that it does not need, or raise the member's limit"),
+    COMPACTED_EARLY("raise the limit that the cause names, or write less"),
     LEASE_LEAK("make that client reuse or revoke its leases"),
     LEASES_EXPIRED("find out why the client that held the leases stopped renewing them"),
     HOT_KEY("make the clients wait between their attempts, take a lock, or spread the data over more keys"),

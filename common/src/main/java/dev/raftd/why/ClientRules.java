@@ -4,8 +4,8 @@ import dev.raftd.ByteSizes;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ClientId;
 import dev.raftd.api.ClientsMerge;
-import dev.raftd.api.ClientsResponse.ClientLoad;
 import dev.raftd.api.ClientsResponse;
+import dev.raftd.api.ClientsResponse.ClientLoad;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Load;
 import dev.raftd.api.Workload;
@@ -150,7 +150,9 @@ final class ClientRules {
         int memoryPercent = workloads.stream().filter(member -> watchesOf(member, row.client()) >= WATCHES_MIN)
                 .mapToInt(Workload::watchMemoryPercent).max().orElse(0);
         boolean isMost = 2 * row.openWatches() > recent.openWatches();
-        boolean hasGrown = row.openWatches() >= LEAKED_MIN && 2 * lastHour(row).watches() >= row.openWatches();
+        // Kubernetes' API server has a connection for each watch, and RoomTrouble reports too many of those
+        long leakedMin = Math.max(LEAKED_MIN, 2 * RoomTrouble.connectionsOfLargest(workloads));
+        boolean hasGrown = row.openWatches() >= leakedMin && 2 * lastHour(row).watches() >= row.openWatches();
         if (!isMost || !(hasGrown || memoryPercent >= 50)) {
             return null;
         }
@@ -162,7 +164,8 @@ final class ClientRules {
                 " holds " + row.openWatches() + " watches" + at(" on ", row.watchedPrefix()) + ", "
                         + 100 * row.openWatches() / recent.openWatches() + " % of all",
                 next,
-                "watches use " + memoryPercent + " % of their memory on the fullest of its members; at 100 %, new watches are refused",
+                "watches use " + memoryPercent
+                        + " % of their memory on the fullest of its members; they share it with connections and streams",
                 "it opened " + row.load().watches() + " watches in the last " + period());
     }
 

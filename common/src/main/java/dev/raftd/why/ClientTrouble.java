@@ -16,8 +16,16 @@ public final class ClientTrouble {
     ///
     /// @param workloads of one or of several members
     public static List<ClientFinding> problems(List<Workload> workloads) {
-        return Stream.concat(SpaceTrouble.findings(workloads).stream(), new ClientRules(workloads).problems().stream())
+        return Stream
+                .of(SpaceTrouble.findings(workloads).stream(), new ClientRules(workloads).problems().stream(),
+                        RoomTrouble.problems(workloads))
+                .flatMap(findings -> findings)
                 .sorted(Comparator.comparing(finding -> finding.code() == CauseCode.LEASES_EXPIRED)).toList();
+    }
+
+    /// What a member's history records: the problems, and every early compaction.
+    public static List<ClientFinding> incidents(List<Workload> workloads) {
+        return Stream.concat(problems(workloads).stream(), RoomTrouble.harmlessCompactions(workloads)).toList();
     }
 
     /// A failed machine comes first. A client comes before the signs of overload that it explains, such as long garbage collections.
@@ -33,6 +41,7 @@ public final class ClientTrouble {
             known.replaceAll(cause -> cause.code() == CauseCode.STORE_FULL ? full : cause);
         }
         new ClientRules(workloads).limited().forEach(finding -> known.add(finding.cause()));
+        RoomTrouble.remarks(workloads).forEach(finding -> known.add(finding.cause()));
         return diagnosis.withCauses(diagnosis.healthy(), known.stream().distinct().toList()).withProblems(problems,
                 code -> code.compareTo(CauseCode.STORE_FILLING) < 0 || code == CauseCode.CPU_STARVED || code == CauseCode.SLOW_NETWORK);
     }

@@ -103,7 +103,9 @@ record ComponentConfigs(MemberConfig config, MemoryPlan plan, long clusterId) {
             return wanted;
         }
         HttpConfig.Connections allowed = wanted.within(os.getMaxFileDescriptorCount());
-        if (!allowed.equals(wanted)) {
+        boolean isDefault = wanted.max() == MemoryPlan.defaultConnectionsMax(MemoryPlan.processHeapBytes());
+        // the default exceeds many limits on open files that are high enough
+        if (!allowed.equals(wanted) && (!isDefault || allowed.max() < HttpConfig.Connections.DEFAULT.max())) {
             LOG.warn(
                     "using --max-connections {} instead of {}, because this process may open only {} files; raise that limit with 'ulimit -n'",
                     allowed.max(), wanted.max(), os.getMaxFileDescriptorCount());

@@ -26,8 +26,8 @@ import dev.raftd.server.replica.ArchivedReplica;
 import dev.raftd.server.replica.Bootstrap;
 import dev.raftd.server.replica.DirectoryWatch;
 import dev.raftd.server.replica.FollowingReplica;
-import dev.raftd.server.replica.Replica.FlightRecording;
 import dev.raftd.server.replica.Replica;
+import dev.raftd.server.replica.Replica.FlightRecording;
 import dev.raftd.server.replica.ReplicaListeners;
 import dev.raftd.server.replica.SnapshotFiles;
 import dev.raftd.server.replica.SnapshotPreload;
@@ -93,7 +93,7 @@ final class MemberParts {
         MemoryPlan plan = configs.plan();
         PeerDialer dialer = host.dialer;
         Budgets budgets = new Budgets(plan);
-        Watches watches = watches(plan, budgets);
+        Watches watches = watches(plan);
         CommitHistory commits = new CommitHistory(files.recovered().log()::firstIndex);
         FlightRecording recording = new FlightRecording(config.recording().events(), plan.bytes(MemoryPlan.Share.RECORDING),
                 outputs.recordings);
@@ -123,10 +123,9 @@ final class MemberParts {
         return new DirectoryWatch(outputs.directory, () -> replica, outputs.exit);
     }
 
-    private Watches watches(MemoryPlan plan, Budgets budgets) {
+    private Watches watches(MemoryPlan plan) {
         return new Watches(() -> replica.store(), Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("watches").factory()),
-                (after, upTo) -> replica.instruments().journeys().reported(after, upTo), plan.bytes(MemoryPlan.Share.WATCH_HISTORY),
-                budgets.spareStore()::watchedRevisionBytes);
+                (after, upTo) -> replica.instruments().journeys().reported(after, upTo), plan.bytes(MemoryPlan.Share.WATCH_HISTORY));
     }
 
     private ReplicaListeners listeners(Watches watches, CommitHistory commits, MemberTls tls) {

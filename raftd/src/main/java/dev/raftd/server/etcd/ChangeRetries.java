@@ -63,10 +63,15 @@ final class ChangeRetries {
         }
 
         @Override
+        public boolean isUnary() {
+            return true;
+        }
+
+        @Override
         public void message(byte[] message) throws InvalidProtocolBufferException {
             try {
                 // the request stays in memory between attempts
-                pending.hold(message.length);
+                pending.holdRequest(message.length);
                 request = message;
                 attempt.message(message);
             } catch (GrpcException e) {

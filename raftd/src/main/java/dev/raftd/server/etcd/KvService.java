@@ -94,7 +94,7 @@ final class KvService {
             if (!request.getSerializable() && gate.servingRole() == ServingRole.LEARNER) {
                 throw EtcdErrors.exception(LearnerRefusals.ofUnary(call, true));
             }
-            gate.keys().read(call.caller(), Write.of(Messages.query(request)), request.getSerializable(), call::execute, reply);
+            gate.keys().read(call.caller(), Write.of(Messages.query(request)), request.getSerializable(), call, reply);
         });
     }
 
@@ -111,7 +111,7 @@ final class KvService {
     }
 
     private void write(GrpcCall call, Write write, Reply<Answer> reply) {
-        gate.keys().write(call.caller(), write, null, call::execute, reply);
+        gate.keys().write(call.caller(), write, null, call, reply);
     }
 
     private void transaction(EtcdApi.TxnRequest request, PendingCall call) {
@@ -121,7 +121,7 @@ final class KvService {
             Reply<Answer> reply = reply(call, (header, applied) -> Messages.transaction(header, applied.succeeded(), applied.results()),
                     (header, result, out) -> out.send(LargeResponse.ofTransaction(header, result)));
             if (write.isReadOnly()) {
-                gate.keys().read(call.caller(), write, Messages.isSerializable(request), call::execute, reply);
+                gate.keys().read(call.caller(), write, Messages.isSerializable(request), call, reply);
             } else {
                 write(call, write, reply);
             }

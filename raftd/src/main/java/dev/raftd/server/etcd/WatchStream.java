@@ -10,8 +10,10 @@ import dev.raftd.server.grpc.GrpcCall;
 import dev.raftd.server.grpc.GrpcHandler;
 import dev.raftd.server.grpc.GrpcStatus;
 import dev.raftd.server.kv.KeyRange;
+import dev.raftd.server.net.StreamedResponse;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
+import dev.raftd.server.watch.LargeRevision;
 import dev.raftd.server.watch.Watch;
 import dev.raftd.server.watch.WatchEvent;
 import dev.raftd.server.watch.WatchReceiver;
@@ -35,12 +37,12 @@ import org.jspecify.annotations.Nullable;
 final class WatchStream implements GrpcHandler {
     /// Limit on event bytes that the client has not received yet. Above this limit, watches pause and later catch up from the store.
     private static final int PENDING_BYTES_MAX = 1 << 20;
-    /// etcd sends a long history in few responses, and its tests rely on that.
-    private static final int HISTORY_BATCH_BYTES = 16 << 20;
-    /// A fragment is sent as soon as its events reach this size.
-    private static final int FRAGMENT_BYTES = 1 << 20;
+    /// etcd sends a long history in few responses, and its tests of fragments rely on that.
+    private static final int FRAGMENTED_BATCH_BYTES = 16 << 20;
     /// While this many requests of a stream wait for the watch thread, further ones wait in the client.
     static final int QUEUED_REQUESTS_MAX = 16;
+    /// After OK, jetcd would tell the listener of a closed watch a second time that it has completed.
+    private static final GrpcStatus CANCELLED = new GrpcStatus(GrpcStatus.GrpcCode.CANCELLED, "etcdserver: watch canceled");
     private static final int REFUSED_ID = -1;
     /// The id that represents all watches of the stream.
     private static final int ALL_WATCHES_ID = -1;
@@ -58,10 +60,16 @@ final class WatchStream implements GrpcHandler {
     private final AtomicInteger pendingBytes = new AtomicInteger();
     /// The part of `pendingBytes` that has already been written to the call. Confined to the call's event loop.
     private int unreceivedBytes;
+    /// The writes that wait for the end of a large revision; null unless one is being sent. Confined to the call's event loop.
+    private @Nullable List<Runnable> heldWrites;
 
     // confined to tasks run by [Watches#execute]
     private final Map<Long, RunningWatch> running = new HashMap<>();
     private long nextId;
+    private boolean isHalfClosed;
+    private GrpcStatus finalStatus = GrpcStatus.OK;
+    /// The watches in `running` that a compaction has ended.
+    private int compactedCount;
     /// The watches that wait for the client or for memory, oldest first.
     private final SequencedSet<RunningWatch> paused = new LinkedHashSet<>();
     /// Whether the last reservation failed. If so, the call runs [#resume] later.
@@ -107,7 +115,7 @@ final class WatchStream implements GrpcHandler {
         watches.execute(() -> {
             task.run();
             if (queuedRequests.decrementAndGet() == 0 && requestsPaused.getAndSet(false)) {
-                call.execute(() -> call.pauseRequests(false));
+                inOrder(() -> call.pauseRequests(false));
             }
         });
     }
@@ -158,6 +166,7 @@ final class WatchStream implements GrpcHandler {
             running.remove(watch.id);
             watch.cancel();
             send(response(watch.id, headers.revision().getAsLong()).setCanceled(true).setCancelReason(reason(refusal)));
+            endIfFinished();
         });
         watch.watch = watches.start(watch.reservation, changes, watch);
     }
@@ -186,6 +195,7 @@ final class WatchStream implements GrpcHandler {
     private void cancel(long id) {
         RunningWatch watch = running.remove(id);
         if (watch != null) {
+            finalStatus = CANCELLED;
             watch.cancel();
             send(response(id, headers.revision().getAsLong()).setCanceled(true));
         }
@@ -205,6 +215,29 @@ final class WatchStream implements GrpcHandler {
     }
 
     // end of the call
+
+    @Override
+    public void halfClosed() {
+        enqueue(() -> {
+            isHalfClosed = true;
+            endIfFinished();
+        });
+    }
+
+    /// Ends a call that can never carry another response. jetcd 0.8.5 leaves one behind for each watch that it closes.
+    private void endIfFinished() {
+        if (isHalfClosed && running.size() == compactedCount) {
+            GrpcStatus status = finalStatus;
+            inOrder(() -> end(status));
+        }
+    }
+
+    private void end(GrpcStatus status) {
+        if (!ended) {
+            cancelled();
+            call.end(status);
+        }
+    }
 
     @Override
     public void cancelled() {
@@ -229,12 +262,46 @@ final class WatchStream implements GrpcHandler {
 
     private void send(int size, Runnable write) {
         pendingBytes.addAndGet(size);
-        call.execute(() -> {
+        inOrder(() -> {
             write.run();
-            unreceivedBytes += size;
-            if (call.isWritable()) {
-                writable();
+            written(size);
+        });
+    }
+
+    private void written(int size) {
+        unreceivedBytes += size;
+        if (call.isWritable()) {
+            writable();
+        }
+    }
+
+    /// Runs a task on the event loop, after all earlier responses were written.
+    private void inOrder(Runnable task) {
+        call.execute(() -> {
+            if (heldWrites == null) {
+                task.run();
+            } else {
+                heldWrites.add(task);
             }
+        });
+    }
+
+    /// Meanwhile, the stream counts as full, and takes no requests whose responses would pile up.
+    private void sendLarge(StreamedResponse.Body body) {
+        pendingBytes.addAndGet(PENDING_BYTES_MAX);
+        call.execute(() -> {
+            List<Runnable> held = new ArrayList<>();
+            heldWrites = held;
+            call.pauseRequests(true);
+            call.stream(body, status -> {
+                heldWrites = null;
+                if (!status.equals(GrpcStatus.OK)) {
+                    end(status);
+                }
+                held.forEach(Runnable::run);
+                written(PENDING_BYTES_MAX);
+                call.pauseRequests(false);
+            });
         });
     }
 
@@ -297,6 +364,7 @@ final class WatchStream implements GrpcHandler {
         void cancel() {
             watches.end(requireStarted());
             paused.remove(this);
+            compactedCount -= compacted ? 1 : 0;
             reservation.release();
         }
 
@@ -319,7 +387,7 @@ final class WatchStream implements GrpcHandler {
 
         @Override
         public int historyBatchBytes() {
-            return HISTORY_BATCH_BYTES;
+            return acceptsFragments ? FRAGMENTED_BATCH_BYTES : Watches.MESSAGE_BYTES_MAX;
         }
 
         @Override
@@ -335,23 +403,18 @@ final class WatchStream implements GrpcHandler {
             return ready;
         }
 
-        /// Splits large batches only for a client that accepts fragments, because the events of one revision must stay together.
+        @Override
+        public boolean changed(LargeRevision large) {
+            idle = false;
+            EtcdApi.WatchResponse empty = response(id, large.revision()).build();
+            sendLarge(watches.body(large, out -> EventMessages.send(empty, large, acceptsFragments, call.messages(out))));
+            return true;
+        }
+
         @Override
         public void changed(long revision, List<WatchEvent> events) {
             idle = false;
-            EtcdApi.WatchResponse.Builder response = response(id, revision);
-            List<EtcdApi.WatchResponse> fragments = new ArrayList<>(1);
-            int bytes = 0;
-            for (EtcdApi.Event message : messages.of(events)) {
-                if (acceptsFragments && bytes >= FRAGMENT_BYTES) {
-                    fragments.add(response.setFragment(true).build());
-                    response = response(id, revision);
-                    bytes = 0;
-                }
-                bytes += message.getSerializedSize();
-                response.addEvents(message);
-            }
-            fragments.add(response.build());
+            List<EtcdApi.WatchResponse> fragments = messages.responses(response(id, revision), events, acceptsFragments);
             int size = 0;
             for (EtcdApi.WatchResponse fragment : fragments) {
                 size += fragment.getSerializedSize();
@@ -365,6 +428,8 @@ final class WatchStream implements GrpcHandler {
             compacted = true;
             // as in etcd, the header has no revision
             send(response(id, 0).setCanceled(true).setCompactRevision(revision));
+            compactedCount++;
+            endIfFinished();
         }
     }
 }

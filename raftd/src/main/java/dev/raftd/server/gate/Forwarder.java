@@ -134,20 +134,36 @@ public final class Forwarder {
             } else if (url == null || !ForwardingClient.isValid(url)) {
                 listener.failed(Failure.notApplied(ErrorCode.LEADER_URL_UNKNOWN,
                         MemberIds.member(leader) + " is the leader, but this member does not know its peer URL yet"));
-            } else if (claimMemory() && (request.isGrpc() || claim(connections, 1))) {
-                send(leader, url);
             } else {
-                release();
-                listener.failed(Failure.notApplied(ErrorCode.OVERLOADED, "too many requests are already being forwarded to the leader"));
+                Runnable send = () -> send(leader, url);
+                await(bytes, CALL_BYTES + request.body().length, request.isGrpc() ? send : () -> await(connections, 1, send));
             }
         }
 
-        private boolean claimMemory() {
-            return claim(bytes, CALL_BYTES + request.body().length);
+        /// Waits at most until the calls before this one have timed out.
+        private void await(Budget budget, long amount, Runnable next) {
+            Budget.Claim claim = budget.claim(amount);
+            claims.add(claim);
+            claim.acquire(() -> loop.execute(() -> {
+                if (cancelled) {
+                    return;
+                }
+                if (hasTime()) {
+                    next.run();
+                } else {
+                    release();
+                    listener.failed(Failure.notApplied(ErrorCode.LEADER_UNREACHABLE,
+                            "the leader has not answered earlier forwarded requests in time"));
+                }
+            }));
         }
 
-        private boolean claim(Budget budget, long amount) {
-            Budget.Claim claim = budget.tryClaim(amount);
+        private boolean hasTime() {
+            return System.nanoTime() - startNanos < TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        }
+
+        private boolean claimMemory() {
+            Budget.Claim claim = bytes.tryClaim(CALL_BYTES + request.body().length);
             return claim != null && claims.add(claim);
         }
 
@@ -195,8 +211,7 @@ public final class Forwarder {
         }
 
         private boolean attemptLater() {
-            boolean hasTime = System.nanoTime() - startNanos < TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-            return !caller.isForwarded() && !cancelled && hasTime && claimMemory() && retries.add(this);
+            return !caller.isForwarded() && !cancelled && hasTime() && claimMemory() && retries.add(this);
         }
 
         private void leaderChanged(long leader) {

@@ -9,6 +9,7 @@ import dev.raftd.server.fair.WriteTurns;
 import dev.raftd.server.follow.CopyDriver;
 import dev.raftd.server.kv.AuthCommand;
 import dev.raftd.server.kv.AuthState;
+import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.ServingRole;
 import dev.raftd.server.memory.Budget;
 import dev.raftd.server.memory.Budgets;
@@ -81,17 +82,19 @@ public final class Gate implements AuthListener, AutoCloseable {
         views = new HeldViews(budgets.spareStore(), requests::store);
         budgets.spareStore().onShortage(views::tick);
         Budget requestBytes = budgets.share(MemoryPlan.Share.REQUESTS);
-        memory = new RequestMemory(requestBytes);
+        memory = new RequestMemory(requestBytes, config.limits().times().client().queueTimeout());
         keys = new KeyGate(guard, limits, pool, views, budgets.share(MemoryPlan.Share.SORTS));
         leases = new LeaseGate(guard, pool, views);
         members = new MemberGate(guard);
         clientLimits = new LimitGate(guard);
         follow = new FollowGate(guard);
         limiter = guard.limiter();
-        Budget watchBytes = budgets.share(MemoryPlan.Share.WATCHES);
-        watches = new WatchGate(running, guard, new WatchMemory(watchBytes));
+        WatchMemory watchMemory = new WatchMemory(budgets);
+        watches = new WatchGate(running, guard, watchMemory, views);
         space = new SpaceGate(config.id(), guard);
-        workload = new WorkloadGate(guard, accounts, authors, watchBytes, pool, space.tracker());
+        HttpConfig.Connections connections = config.limits().connections();
+        workload = new WorkloadGate(guard, accounts, authors, watchMemory, pool, space.tracker(),
+                () -> budgets.clients().room(config.id(), connections.max(), connections.perAddressMax()));
         maintenance = new MaintenanceGate(guard, views);
         inspection = new InspectionGate(guard, workload);
         if (turns != null) {
@@ -213,6 +216,7 @@ public final class Gate implements AuthListener, AutoCloseable {
     public void tick() {
         forwarder.tick();
         views.tick();
+        memory.queue().tick();
         keys.tick();
         limiter.tick();
         accounts.tick();
@@ -222,6 +226,16 @@ public final class Gate implements AuthListener, AutoCloseable {
         if (++ticks % EXPIRY_TICKS == 0) {
             tokens.expire(System.nanoTime());
             passwords.expire(System.nanoTime());
+        }
+    }
+
+    /// Lends clients the heap that the store does not use. Must be called at regular intervals.
+    public void resizeClientMemory() {
+        try (StoreView store = requests.store()) {
+            // a snapshot reserves the whole spare store, but is about as large as the store that it replaces
+            long indexBytes = store.usage().indexBytes();
+            long spareBytes = Math.min(budgets.spareStore().budget().used(), indexBytes);
+            budgets.clients().resize(budgets.plan().clientBytes(indexBytes + spareBytes + store.rowBytes()));
         }
     }
 

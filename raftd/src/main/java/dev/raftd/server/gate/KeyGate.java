@@ -122,7 +122,7 @@ public final class KeyGate {
     /// Runs a read-only transaction without the log.
     ///
     /// @param loop runs the read if it is small, and the reply; the raft loop, on which a read is confirmed, should do neither
-    public void read(Caller caller, Write transaction, boolean serializable, Executor loop, Reply<Answer> unmetered) {
+    public void read(Caller caller, Write transaction, boolean serializable, ResponseLoop loop, Reply<Answer> unmetered) {
         MeteredCall call = guard.meter().read(caller, transaction);
         Reply<Answer> reply = call.until(unmetered, KeyGate::endIfSmall);
         if (isRefused(limits.check(transaction), reply)) {
@@ -131,7 +131,10 @@ public final class KeyGate {
         guard.read(caller, new Action.Run(transaction), serializable, reply, view -> {
             if (getsSmallValueFromDisk(view, transaction)) {
                 diskReads.execute(() -> finish(view, reply,
-                        () -> new Answer.Small(new CommandResult(view.appliedIndex(), 0, view.read(transaction)))));
+                        () -> {
+                            CommandResult done = new CommandResult(view.appliedIndex(), 0, view.read(transaction));
+                            return open(view, call, SmallResults.keepOrDefer(done, transaction, loop));
+                        }));
             } else {
                 answer(view, transaction, loop, call, reply,
                         () -> new CommandResult(view.appliedIndex(), 0, view.readIfSmall(transaction)));
@@ -156,7 +159,7 @@ public final class KeyGate {
     ///
     /// @param requestId a write repeated with the same id takes effect once; null if the caller does not repeat it
     /// @param loop      opens a large result
-    public void write(Caller caller, Write write, @Nullable RequestId requestId, Executor loop, Reply<Answer> unmetered) {
+    public void write(Caller caller, Write write, @Nullable RequestId requestId, ResponseLoop loop, Reply<Answer> unmetered) {
         if (guard.isCopy() && write.isReadOnly()) {
             // the log of a copy does not make a read linearizable
             read(caller, write, false, loop, unmetered);
@@ -167,7 +170,8 @@ public final class KeyGate {
         if (isRefused(limits.checkForLog(write), reply)) {
             return;
         }
-        guard.writeInTurn(caller, write, requestId, null, reply.after((CommandResult done) -> {
+        guard.writeInTurn(caller, write, requestId, null, reply.after((CommandResult applied) -> {
+            CommandResult done = SmallResults.keepOrDefer(applied, write, loop);
             if (done.result() instanceof WriteResult.DeferredRead) {
                 // taken before the next entries are applied, because one of them may compact the data
                 answer(guard.store(), write, loop, call, reply, () -> done);
@@ -184,9 +188,9 @@ public final class KeyGate {
         }
     }
 
-    /// Like [#write(Caller, Write, RequestId, Executor, Reply)], for a transaction that returns only a few keys.
+    /// Like [#write(Caller, Write, RequestId, ResponseLoop, Reply)], for a transaction that returns only a few keys.
     public void writeAndCollect(Caller caller, Write write, @Nullable RequestId requestId, Reply<CommandResult> reply) {
-        write(caller, write, requestId, pool, reply.after((Answer answer) -> reply.ok(switch (answer) {
+        write(caller, write, requestId, pool::execute, reply.after((Answer answer) -> reply.ok(switch (answer) {
             case Answer.Small(CommandResult done) -> done;
             case Answer.Large large -> new CommandResult(0, 0, large.collect());
         })));
@@ -204,15 +208,17 @@ public final class KeyGate {
     }
 
     /// Answers with a result, and closes the view unless the result is large.
-    private void answer(StoreView view, Write write, Executor loop, MeteredCall call, Reply<Answer> reply, Supplier<CommandResult> result) {
+    private void answer(StoreView view, Write write, ResponseLoop loop, MeteredCall call, Reply<Answer> reply,
+            Supplier<CommandResult> result) {
         Executor first = write.comparesRanges() ? pool : view.hasValuesOnDisk() && write.comparesValues() ? diskReads : loop;
         first.execute(() -> finish(view, reply.after((CommandResult done) -> {
             if (done.result() instanceof WriteResult.DeferredRead deferred && deferred.isSmall()) {
-                diskReads.execute(
-                        () -> finish(view, reply,
-                                () -> open(view, call, new CommandResult(done.index(), done.term(), view.read(deferred)))));
+                diskReads.execute(() -> finish(view, reply, () -> {
+                    CommandResult read = new CommandResult(done.index(), done.term(), view.read(deferred));
+                    return open(view, call, SmallResults.keepOrDefer(read, write, loop));
+                }));
             } else {
-                finish(view, reply, () -> open(view, call, done));
+                finish(view, reply, () -> open(view, call, SmallResults.keepOrDefer(done, write, loop)));
             }
         }), result));
     }

@@ -1,32 +1,37 @@
 package dev.raftd.server.gate;
 
 import dev.raftd.server.memory.Budget;
+import dev.raftd.server.memory.FairQueue;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Limits the memory of requests that have arrived but are not answered yet, across all connections. Thread-safe.
+/// Limits the memory of requests that are being served, across all connections. Thread-safe.
 public final class RequestMemory {
     /// Smaller requests are not counted, because the limits on the number of pending requests already bound their memory.
     private static final int UNCOUNTED_BYTES_MAX = 1 << 10;
 
     private final Budget bytes;
+    private final FairQueue queue;
 
-    public RequestMemory(Budget bytes) {
+    /// @param wait how long a request may wait for its start
+    public RequestMemory(Budget bytes, Duration wait) {
         this.bytes = bytes;
+        queue = new FairQueue(bytes, bytes.max() / 3 * 2, wait, System::nanoTime);
+    }
+
+    /// Decides when requests start. It leaves a third of the memory to [#hold].
+    public FairQueue queue() {
+        return queue;
     }
 
     public static boolean isCounted(int bytes) {
         return bytes > UNCOUNTED_BYTES_MAX;
     }
 
-    /// Counts a request until the caller releases the claim.
+    /// Counts further memory of a running request until the caller releases the claim.
     ///
     /// @return null if the limit is reached
     public Budget.@Nullable Claim hold(int sizeBytes) {
         return bytes.tryClaim(sizeBytes);
-    }
-
-    /// The message for a request that [#hold] refused.
-    public String refusal() {
-        return "pending requests already take " + bytes.max() + " bytes, which is the limit";
     }
 }

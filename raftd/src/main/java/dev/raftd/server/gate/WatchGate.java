@@ -1,11 +1,12 @@
 package dev.raftd.server.gate;
 
 import dev.raftd.api.ClientId;
-import dev.raftd.api.ErrorCode;
 import dev.raftd.server.kv.AuthState;
 import dev.raftd.server.kv.KeyRange;
+import dev.raftd.server.net.StreamedResponse;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
+import dev.raftd.server.watch.LargeRevision;
 import dev.raftd.server.watch.Watch;
 import dev.raftd.server.watch.WatchEvent;
 import dev.raftd.server.watch.WatchMemory;
@@ -28,7 +29,7 @@ public final class WatchGate {
     public final class Permit implements Limiter.LimitedWatch {
         private final Caller caller;
         private final KeyRange keys;
-        private final WatchMemory.WatchReservation reservation;
+        private final Runnable releaseMemory;
         private volatile Consumer<Failure> onRevoked = _ -> {};
         private final AtomicReference<Runnable> onRelease = new AtomicReference<>(() -> {});
         private volatile AuthState checked;
@@ -36,10 +37,10 @@ public final class WatchGate {
         /// Confined to tasks run by [#execute].
         private boolean revoked;
 
-        private Permit(Caller caller, KeyRange keys, WatchMemory.WatchReservation reservation, AuthState checked) {
+        private Permit(Caller caller, KeyRange keys, Runnable releaseMemory, AuthState checked) {
             this.caller = caller;
             this.keys = keys;
-            this.reservation = reservation;
+            this.releaseMemory = releaseMemory;
             this.checked = checked;
         }
 
@@ -119,7 +120,7 @@ public final class WatchGate {
         public void release() {
             permits.remove(this);
             guard.limiter().release(this);
-            reservation.release();
+            releaseMemory.run();
             onRelease.getAndSet(() -> {}).run();
         }
     }
@@ -134,6 +135,11 @@ public final class WatchGate {
         @Override
         public void changed(long revision, List<WatchEvent> events) {
             receiver.changed(revision, events);
+        }
+
+        @Override
+        public boolean changed(LargeRevision large) {
+            return receiver.changed(large);
         }
 
         @Override
@@ -162,8 +168,10 @@ public final class WatchGate {
     private final Watches watches;
     private final Guard guard;
     private final WatchMemory memory;
+    private final HeldViews views;
 
-    WatchGate(Watches watches, Guard guard, WatchMemory memory) {
+    WatchGate(Watches watches, Guard guard, WatchMemory memory, HeldViews views) {
+        this.views = views;
         this.watches = watches;
         this.guard = guard;
         this.memory = memory;
@@ -195,11 +203,11 @@ public final class WatchGate {
         if (wrongStore != null) {
             return new Result.Failed<>(wrongStore);
         }
-        WatchMemory.WatchReservation reservation = memory.reserve(heldBytes);
-        if (reservation == null) {
-            return new Result.Failed<>(Failure.notApplied(ErrorCode.OVERLOADED, WatchMemory.REFUSAL));
+        Result<Runnable> reserved = memory.reserve(caller.client(), caller.connection(), heldBytes);
+        if (!(reserved instanceof Result.Ok<Runnable>(Runnable releaseMemory))) {
+            return new Result.Failed<>(((Result.Failed<Runnable>) reserved).failure());
         }
-        Permit permit = new Permit(caller, keys, reservation, state);
+        Permit permit = new Permit(caller, keys, releaseMemory, state);
         Failure limited = guard.limiter().acquire(permit);
         if (limited != null) {
             permit.release();
@@ -227,6 +235,11 @@ public final class WatchGate {
     /// See [Watches#start].
     public Watch start(Permit permit, WatchRequest request, WatchReceiver receiver) {
         return watches.start(permit.require(request), new PermittedReceiver(permit, receiver));
+    }
+
+    /// A body that may read a large revision, and closes its view.
+    public StreamedResponse.Body body(LargeRevision large, StreamedResponse.Body writer) {
+        return views.holding(large.view(), writer);
     }
 
     /// See [Watches#execute].

@@ -2,6 +2,7 @@ package dev.raftd.server.gate;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ChangeAuthors;
+import dev.raftd.api.ClientRoom;
 import dev.raftd.api.ClientsResponse;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.SpaceTrend;
@@ -11,26 +12,30 @@ import dev.raftd.server.accounting.RecentAuthors;
 import dev.raftd.server.kv.AuthState;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.memory.Budget;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.space.SpaceTracker;
+import dev.raftd.server.watch.WatchMemory;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// What clients do on this member. A caller sees all clients, but only the prefixes and keys that it may read. Thread-safe.
 public final class WorkloadGate {
     private final Guard guard;
     private final Accounts accounts;
     private final RecentAuthors authors;
-    private final Budget watchMemory;
+    private final WatchMemory watchMemory;
+    private final Supplier<ClientRoom> room;
     private final Executor pool;
     private final SpaceTracker tracker;
     private final UnusedLeases unusedLeases = new UnusedLeases();
 
-    WorkloadGate(Guard guard, Accounts accounts, RecentAuthors authors, Budget watchMemory, Executor pool, SpaceTracker tracker) {
+    WorkloadGate(Guard guard, Accounts accounts, RecentAuthors authors, WatchMemory watchMemory, Executor pool, SpaceTracker tracker,
+            Supplier<ClientRoom> room) {
+        this.room = room;
         this.guard = guard;
         this.accounts = accounts;
         this.authors = authors;
@@ -79,7 +84,7 @@ public final class WorkloadGate {
 
     private Workload own() {
         return new Workload(accounts.report(Accounts.Window.RECENT), accounts.report(Accounts.Window.HOUR),
-                (int) (100 * watchMemory.used() / watchMemory.max()), unusedLeases.count(), tracker.trend());
+                watchMemory.percent(), unusedLeases.count(), tracker.trend(), room.get(), tracker.earlyCompaction());
     }
 
     public static Workload withoutKeys(Workload workload) {
@@ -99,7 +104,7 @@ public final class WorkloadGate {
         SpaceTrend space = all.space();
         return new Workload(all.clients().masked(prefixes(mayRead), keys(mayRead)), all.hour().masked(prefixes(mayRead), keys(mayRead)),
                 all.watchMemoryPercent(),
-                all.leasesWithoutKeys(), space == null ? null : space.restricted(prefixes(mayRead)));
+                all.leasesWithoutKeys(), space == null ? null : space.restricted(prefixes(mayRead)), all.room(), all.earlyCompaction());
     }
 
     private static Predicate<Bytes> prefixes(Predicate<KeyRange> mayRead) {

@@ -3,7 +3,9 @@ package dev.raftd.server.grpc;
 import com.google.protobuf.MessageLite;
 import dev.raftd.server.gate.Caller;
 import dev.raftd.server.gate.RequestMemory;
+import dev.raftd.server.memory.FairQueue;
 import dev.raftd.server.net.StreamedResponse;
+import dev.raftd.server.net.UnreadResponses;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,16 @@ public abstract class ForwardingCall implements GrpcCall {
     @Override
     public RequestMemory memory() {
         return call.memory();
+    }
+
+    @Override
+    public FairQueue.@Nullable Ticket takeTicket() {
+        return call.takeTicket();
+    }
+
+    @Override
+    public @Nullable UnreadResponses unread() {
+        return call.unread();
     }
 
     @Override

@@ -3,6 +3,8 @@ package dev.raftd.server.grpc;
 import com.google.protobuf.MessageLite;
 import dev.raftd.server.gate.Caller;
 import dev.raftd.server.gate.RequestMemory;
+import dev.raftd.server.gate.ResponseLoop;
+import dev.raftd.server.memory.FairQueue;
 import dev.raftd.server.net.StreamedResponse;
 import java.util.List;
 import java.util.function.Consumer;
@@ -10,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The server's side of one gRPC call. Thread-safe: messages are sent in the order in which [#send] is called; anything after the end of
 /// the call is dropped.
-public interface GrpcCall {
+public interface GrpcCall extends ResponseLoop {
     /// The value of a request header, such as `hasleader`. After [GrpcMethod#open], only about 1 KiB of headers is available.
     @Nullable
     String metadata(String name);
@@ -19,6 +21,11 @@ public interface GrpcCall {
 
     /// The memory limit that all requests share.
     RequestMemory memory();
+
+    /// Leaves it to the caller to release the memory with which a unary request has started; null if it has none. Call this on the event loop.
+    default FairQueue.@Nullable Ticket takeTicket() {
+        return null;
+    }
 
     /// Stops or resumes passing requests to the handler. Meanwhile, flow control stops the client. Call this on the event loop.
     default void pauseRequests(boolean paused) {}
@@ -45,7 +52,9 @@ public interface GrpcCall {
         stream(body, this::end);
     }
 
-    /// @param ended receives the status with which the call must end, even if it has ended already
+    /// Leaves the call open. Nothing else may be sent until the body has ended.
+    ///
+    /// @param ended receives the status, even if the call has ended already; after a failure, it must end the call with it
     void stream(StreamedResponse.Body body, Consumer<GrpcStatus> ended);
 
     /// Encodes messages in this call's protocol.
@@ -64,5 +73,6 @@ public interface GrpcCall {
     boolean isWritable();
 
     /// Runs a task on the call's event loop. Tasks that are submitted at the same time share one write to the socket.
+    @Override
     void execute(Runnable task);
 }

@@ -4,6 +4,7 @@ import dev.raftd.server.gate.Caller;
 import dev.raftd.server.http.ServerContext;
 import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.net.ListenerRole;
+import dev.raftd.server.net.RequestIntake;
 import dev.raftd.server.net.UnreadResponses;
 import dev.raftd.server.replica.WakeUpBatch;
 import dev.raftd.server.reply.Uncaught;
@@ -24,7 +25,6 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Headers;
-import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.StreamByteDistributor;
@@ -33,6 +33,7 @@ import java.io.IOException;
 import java.io.Writer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -47,17 +48,12 @@ import org.slf4j.LoggerFactory;
 /// Responses from other threads are batched: one task per turn of the event loop writes all of them and flushes once.
 final class GrpcConnection extends Http2ConnectionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcConnection.class);
-    private static final int WINDOW_BYTES = 1 << 20;
-    private static final int CONNECTION_WINDOW_BYTES = 4 << 20;
     private static final int HEADERS_BYTES_MAX = 16 << 10;
-    /// A client may cancel all of its calls at once.
-    private static final int RESETS_PER_WINDOW_MAX = HttpConfig.STREAMS_DEFAULT;
-    private static final int RESET_WINDOW_SECONDS = 10;
+    /// Only frames without flow control can pile up like this, if a client sends requests but does not read.
+    private static final int UNSENT_BYTES_MAX = 4 << 20;
     private static final int CONTROL_FRAMES_QUEUED_MAX = 10_000;
     /// Interval between checks of the timeouts, in ticks of [HttpConfig.Times].
     private static final int TICKS_PER_CHECK = 10;
-    /// A client that has been silent for this long receives a ping, and then has the same amount of time to answer.
-    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final GrpcServer grpc;
     private final ServerContext server;
@@ -71,8 +67,13 @@ final class GrpcConnection extends Http2ConnectionHandler {
     private @Nullable Future<?> tickTask;
     /// Whether a flush is already due at the end of the current read or batch of tasks.
     private boolean flushPending;
-    private long lastReadNanos = System.nanoTime();
-    private boolean pinged;
+    private final ReceiveWindows windows;
+    private @Nullable KeepalivePings pings;
+    private @Nullable RequestIntake intake;
+    /// The calls that have received data, but not their end, since the last [#controlFlow].
+    private final List<GrpcRequests> unfinished = new ArrayList<>();
+    private int lastingCalls;
+    private long streamsMax;
     /// Null except while [#runTasks] runs.
     private @Nullable ResponseBatch responses;
     /// Whether the next headers must confirm a new size of HPACK's table, which only Netty's encoder does.
@@ -95,6 +96,8 @@ final class GrpcConnection extends Http2ConnectionHandler {
         this.limitError = limitError;
         this.serveHttp = serveHttp;
         unreadResponses = new UnreadResponses(server.largeResponses(), () -> context().executor().execute(this::abort));
+        windows = (ReceiveWindows) decoder.flowController();
+        streamsMax = server.config().streamsMax();
         callKey = encoder.connection().newKey();
         httpKey = encoder.connection().newKey();
         encoder.connection().addListener(new Http2ConnectionAdapter() {
@@ -102,7 +105,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
             public void onStreamClosed(Http2Stream stream) {
                 GrpcStream call = stream.getProperty(callKey);
                 if (call != null) {
-                    server.connectionLimits().calls().release(1);
+                    server.connectionLimits().memory().removeCall();
                     call.streamClosed();
                 }
                 HttpStream http = stream.getProperty(httpKey);
@@ -141,11 +144,12 @@ final class GrpcConnection extends Http2ConnectionHandler {
             connection(fairConnection());
             initialSettings(Http2Settings.defaultSettings()
                     .maxConcurrentStreams(server.config().streamsMax())
-                    .initialWindowSize(WINDOW_BYTES)
+                    .initialWindowSize(ReceiveWindows.STREAM_BYTES)
                     .maxHeaderListSize(HEADERS_BYTES_MAX));
-            decoderEnforceMaxRstFramesPerWindow(RESETS_PER_WINDOW_MAX, RESET_WINDOW_SECONDS);
-            // a member that shuts down may refuse all calls of a client at once
-            encoderEnforceMaxRstFramesPerWindow(RESETS_PER_WINDOW_MAX, RESET_WINDOW_SECONDS);
+            // Clients end every short watch and renewal with a reset. A cancelled request keeps its memory until it is answered, so
+            // resets cannot pile up work.
+            decoderEnforceMaxRstFramesPerWindow(0, 0);
+            encoderEnforceMaxRstFramesPerWindow(0, 0);
             // keep error messages out of the HPACK dynamic table: the client chooses its size and could fill it with its own input
             headerSensitivityDetector((name, value) -> GrpcHeaders.GRPC_MESSAGE.contentEquals(name));
             encoderEnforceMaxQueuedControlFrames(CONTROL_FRAMES_QUEUED_MAX);
@@ -155,6 +159,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
         /// Calls share the connection equally. Netty's default keeps a tree of priorities, which gRPC clients do not use.
         private Http2Connection fairConnection() {
             Http2Connection connection = new RefusingConnection();
+            connection.local().flowController(new ReceiveWindows());
             StreamByteDistributor fair = new UniformStreamByteDistributor(connection);
             connection.remote().flowController(new DefaultHttp2RemoteFlowController(connection, new CountingDistributor(fair, bytes -> {
                 if (unreadResponses != null) {
@@ -203,9 +208,10 @@ final class GrpcConnection extends Http2ConnectionHandler {
     public void handlerAdded(ChannelHandlerContext added) throws Exception {
         ctx = added;
         super.handlerAdded(added);
-        Http2Stream connectionStream = connection().connectionStream();
-        Http2LocalFlowController window = connection().local().flowController();
-        window.incrementWindowSize(connectionStream, CONNECTION_WINDOW_BYTES - window.windowSize(connectionStream));
+        windows.refillConnection();
+        pings = new KeepalivePings(server.config().limits().connections().keepalive(), added, encoder());
+        intake = new RequestIntake(server.connectionLimits(), server.gate().memory().queue(), added.executor(), this::executeLater);
+        added.channel().attr(RequestIntake.SHARED).set(intake);
         int tickMillis = TICKS_PER_CHECK * server.config().limits().times().tickMillis();
         tickTask = added.executor().scheduleAtFixedRate(this::tick, tickMillis, tickMillis, TimeUnit.MILLISECONDS);
         if (limitError != null) {
@@ -228,6 +234,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
             tickTask.cancel(false);
             tickTask = null;
         }
+        Objects.requireNonNull(pings).stop();
         super.channelInactive(c);
     }
 
@@ -242,7 +249,6 @@ final class GrpcConnection extends Http2ConnectionHandler {
             return;
         }
         enforceMessageTimeouts(TimeUnit.MILLISECONDS.toNanos(times.bodyMillis()));
-        closeIfClientDisappeared();
     }
 
     /// Closes the socket and frees its memory without waiting for running calls.
@@ -251,7 +257,8 @@ final class GrpcConnection extends Http2ConnectionHandler {
     }
 
     private void enforceMessageTimeouts(long nanosMax) {
-        calls().forEach(call -> call.enforceMessageTimeout(nanosMax));
+        calls().forEach(call -> call.requests().enforceTimeout(nanosMax));
+        controlFlow();
         flush(context());
     }
 
@@ -268,15 +275,51 @@ final class GrpcConnection extends Http2ConnectionHandler {
         return calls;
     }
 
-    /// Closes the connection if the client has disappeared without closing it. Otherwise, its watches would never end.
-    private void closeIfClientDisappeared() {
-        long silentNanos = System.nanoTime() - lastReadNanos;
-        if (silentNanos > 2 * SILENCE_NANOS) {
-            context().channel().close();
-        } else if (silentNanos > SILENCE_NANOS && !pinged) {
-            pinged = true;
-            encoder().writePing(context(), false, lastReadNanos, context().newPromise());
-            flush(context());
+    RequestIntake intake() {
+        return Objects.requireNonNull(intake);
+    }
+
+    ReceiveWindows windows() {
+        return windows;
+    }
+
+    /// Counts the calls that stay open for an unlimited time. A client's short calls would wait behind them forever, so the default limit
+    /// grows with them.
+    void addLastingCalls(int change) {
+        lastingCalls += change;
+        if (server.config().streamsMax() == HttpConfig.STREAMS_DEFAULT && lastingCalls + HttpConfig.STREAMS_DEFAULT / 2 > streamsMax) {
+            streamsMax = lastingCalls + HttpConfig.STREAMS_DEFAULT;
+            send(new Http2Settings().maxConcurrentStreams(streamsMax));
+        }
+    }
+
+    private void send(Http2Settings settings) {
+        encoder().writeSettings(context(), settings, context().newPromise());
+    }
+
+    /// Tells the client what it may send next. Runs after a batch of input, by when most requests are complete.
+    private void controlFlow() {
+        for (int i = 0; i < unfinished.size(); i++) {
+            unfinished.get(i).invite();
+        }
+        unfinished.clear();
+        Http2Settings changed = windows.adaptTo(intake().waitingBytes());
+        if (changed != null) {
+            send(changed);
+        }
+        windows.refillConnection();
+        Channel channel = context().channel();
+        boolean reads = !intake().shouldPause() && channel.bytesBeforeWritable() <= UNSENT_BYTES_MAX;
+        if (reads != channel.config().isAutoRead() && channel.isActive()) {
+            channel.config().setAutoRead(reads);
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext c) throws Exception {
+        super.channelWritabilityChanged(c);
+        if (!c.channel().config().isAutoRead()) {
+            executeLater(() -> {});
         }
     }
 
@@ -310,6 +353,10 @@ final class GrpcConnection extends Http2ConnectionHandler {
             // the response is written; an empty task flushes it
             task = () -> {};
         }
+        executeLater(task);
+    }
+
+    private void executeLater(Runnable task) {
         synchronized (lock) {
             tasks.add(task);
             if (tasksScheduled || Thread.currentThread().equals(waker)) {
@@ -351,6 +398,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
             responses = null;
             small.write();
         }
+        controlFlow();
         flushPending = false;
         flush(context());
     }
@@ -382,15 +430,24 @@ final class GrpcConnection extends Http2ConnectionHandler {
     @Override
     public void channelRead(ChannelHandlerContext c, Object message) throws Exception {
         flushPending = true;
-        lastReadNanos = System.nanoTime();
-        pinged = false;
+        Objects.requireNonNull(pings).received();
         super.channelRead(c, message);
+        if (intake().isCrowded()) {
+            controlFlow();
+        }
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext c) throws Exception {
+        controlFlow();
         flushPending = false;
-        super.channelReadComplete(c);
+        if (c.channel().config().isAutoRead()) {
+            super.channelReadComplete(c);
+        } else {
+            // the base class would continue to read
+            discardSomeReadBytes();
+            flush(c);
+        }
     }
 
     @Override
@@ -437,7 +494,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
                 return;
             }
             if (call == null) {
-                if (!server.connectionLimits().calls().tryAcquire(1)) {
+                if (!server.connectionLimits().memory().tryAddCall(connection().numActiveStreams())) {
                     resetStream(c, id, Http2Error.REFUSED_STREAM.code(), c.newPromise());
                     return;
                 }
@@ -447,7 +504,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
                 call.trimHeaders();
             }
             if (last) {
-                call.halfClosed();
+                call.requests().halfClosed();
             }
         }
 
@@ -459,7 +516,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
                 http.open(headers, last, serveHttp);
             } else {
                 // trailers
-                http.data(Unpooled.EMPTY_BUFFER, last);
+                http.data(Unpooled.EMPTY_BUFFER, 0, last);
             }
         }
 
@@ -471,16 +528,17 @@ final class GrpcConnection extends Http2ConnectionHandler {
                 // null if the stream was refused
                 HttpStream http = connection().stream(id).getProperty(httpKey);
                 if (http != null) {
-                    http.data(data, last);
+                    http.data(data, padding, last);
                 }
                 return bytes;
             }
-            call.data(data, last);
+            call.requests().data(data, padding, last);
             if (last) {
-                call.halfClosed();
+                call.requests().halfClosed();
+            } else {
+                unfinished.add(call.requests());
             }
-            // a client that does not read its responses cannot send more requests than the window holds
-            return call.mayReceive(bytes) ? bytes : 0;
+            return bytes;
         }
     }
 }

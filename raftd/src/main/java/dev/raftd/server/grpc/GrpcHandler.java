@@ -7,6 +7,11 @@ public interface GrpcHandler {
     /// @param message the encoded protobuf message
     void message(byte[] message) throws InvalidProtocolBufferException;
 
+    /// Whether the call has one request, and ends by itself. Other calls may stay open for an unlimited time.
+    default boolean isUnary() {
+        return false;
+    }
+
     /// The client has sent its last message.
     default void halfClosed() {}
 

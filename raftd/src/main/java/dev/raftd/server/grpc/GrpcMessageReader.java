@@ -30,7 +30,7 @@ final class GrpcMessageReader {
 
     /// Consumes bytes until a message is complete or none are left.
     ///
-    /// @return the message, null if more bytes are needed
+    /// @return the payload for [#decode], null if more bytes are needed
     byte @Nullable [] read(ByteBuf in) throws GrpcException {
         if (prefixBytes < PREFIX_BYTES && !readPrefix(in)) {
             return null;
@@ -46,7 +46,21 @@ final class GrpcMessageReader {
             return null;
         }
         prefixBytes = 0;
-        return prefix[0] == 0 ? message : decompress(message);
+        return message;
+    }
+
+    /// The message in the last payload.
+    byte[] decode(byte[] payload) throws GrpcException {
+        return prefix[0] == 0 ? payload : decompress(payload);
+    }
+
+    /// The size of the incomplete message; 0 if there is none, or it is not known yet.
+    int expectedBytes() {
+        return prefixBytes == PREFIX_BYTES ? messageBytes : 0;
+    }
+
+    int missingBytes() {
+        return expectedBytes() - (partialMessage == null ? 0 : partialMessage.size());
     }
 
     /// Accepts compressed messages from now on.

@@ -107,6 +107,11 @@ public interface GrpcMethod {
         }
 
         @Override
+        public boolean isUnary() {
+            return handler.isUnary();
+        }
+
+        @Override
         public void writable() {
             handler.writable();
         }
@@ -127,6 +132,11 @@ public interface GrpcMethod {
         }
 
         @Override
+        public boolean isUnary() {
+            return true;
+        }
+
+        @Override
         public void message(byte[] message) {
             if (request != null) {
                 call.end(SECOND_REQUEST);
@@ -144,7 +154,7 @@ public interface GrpcMethod {
                 return;
             }
             try {
-                call.hold(encoded.length);
+                call.holdRequest(encoded.length);
                 handler.accept(parser.parseFrom(encoded), call);
             } catch (GrpcException e) {
                 call.end(e.status());

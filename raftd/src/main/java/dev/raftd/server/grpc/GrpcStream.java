@@ -9,11 +9,13 @@ import dev.raftd.server.gate.Credential;
 import dev.raftd.server.gate.RequestMemory;
 import dev.raftd.server.http.Route;
 import dev.raftd.server.http.ServerContext;
-import dev.raftd.server.net.BodyBuffer;
+import dev.raftd.server.memory.ClientMemory;
+import dev.raftd.server.memory.FairQueue;
 import dev.raftd.server.net.CertificateUser;
 import dev.raftd.server.net.ListenerRole;
 import dev.raftd.server.net.ReadProgress;
 import dev.raftd.server.net.StreamedResponse;
+import dev.raftd.server.net.UnreadResponses;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
 import io.netty.buffer.ByteBuf;
@@ -22,7 +24,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Error;
-import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.io.IOException;
@@ -36,10 +37,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One gRPC call on its HTTP/2 stream. Confined to the event loop, except for the methods of [GrpcCall].
-final class GrpcStream implements GrpcCall {
+final class GrpcStream implements GrpcCall, GrpcRequests.Receiver {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcStream.class);
     private static final int PREFIX_BYTES = 5;
-    /// A call keeps this much of its headers, and of a request that is not served yet, without counting it towards a shared limit.
+    /// A call keeps this much of its headers without counting it towards a shared limit.
     private static final int UNCOUNTED_BYTES_MAX = 1 << 10;
     /// Approximate memory of an unread message without its payload.
     private static final int MESSAGE_BYTES = 256;
@@ -52,7 +53,7 @@ final class GrpcStream implements GrpcCall {
     private Caller caller;
     private final String path;
     private final long startNanos = System.nanoTime();
-    private final GrpcMessageReader reader;
+    private final GrpcRequests requests;
     private @Nullable GrpcHandler handler;
     private @Nullable Future<?> deadline;
     /// Null until the method is found.
@@ -60,19 +61,11 @@ final class GrpcStream implements GrpcCall {
     private @Nullable StreamedResponse streamed;
     /// Whether the client has received a part of a streamed response, which may end in the middle of a message.
     private boolean partSent;
-    private boolean paused;
-    /// The requests that arrived while the handler had paused them; null if there are none.
-    private @Nullable BodyBuffer heldInput;
-    private boolean reading;
     private boolean headSent;
     private boolean ended;
-    private boolean requestComplete;
     private volatile boolean writable = true;
-    private int withheldWindowBytes;
-    /// When the first byte of the incomplete message arrived, 0 if there is none.
-    private long messageStartNanos;
-    /// The permits for a unary request that has arrived, but is not served until the client ends its side of the call.
-    private int heldRequestBytes;
+    /// Null unless the call may stay open for an unlimited time.
+    private ClientMemory.@Nullable Holding lasting;
 
     GrpcStream(GrpcConnection connection, Http2Stream stream, Http2Headers headers, GrpcServer grpc, Caller connected) {
         this.connection = connection;
@@ -82,21 +75,21 @@ final class GrpcStream implements GrpcCall {
         server = grpc.context();
         caller = connected.forRequest(this::metadata,
                 Credential.ofMetadata(this::metadata, CertificateUser.of(connection.context().channel())));
-        reader = new GrpcMessageReader(server.config().limits().sizes().bodyBytesMax() + Route.EXTRA_BYTES_MAX,
-                server.connectionLimits().bodyBytes());
+        requests = new GrpcRequests(this, connection.intake(), connection.windows().of(stream), server.connectionLimits().bodyBytes(),
+                server.config().limits().sizes().bodyBytesMax() + Route.EXTRA_BYTES_MAX);
         path = headers.path() == null ? "" : headers.path().toString();
     }
 
     /// @param last whether the request ends with its headers
     void open(boolean last) {
-        requestComplete = last;
+        requests.markComplete(last);
         if (!HttpMethod.POST.asciiName().contentEquals(headers.method())) {
             reject("405");
             return;
         }
         try {
             if (GrpcHeaders.usesGzip(headers)) {
-                reader.useGzip();
+                requests.useGzip();
             }
             if (server.draining().get()) {
                 throw new GrpcException(GrpcStatus.STOPPED_BEFORE_START);
@@ -108,7 +101,7 @@ final class GrpcStream implements GrpcCall {
             Caller admitted = server.gate().admission().tryAdmit(caller, route.access());
             if (admitted != null) {
                 caller = admitted;
-                handler = route.method().open(this);
+                open(route.method());
             } else if (!route.refuses().test(this)) {
                 awaitAdmission(route);
             }
@@ -119,9 +112,25 @@ final class GrpcStream implements GrpcCall {
         }
     }
 
+    private void open(GrpcMethod method) {
+        GrpcHandler opened = method.open(this);
+        handler = opened;
+        if (ended || opened.isUnary()) {
+            return;
+        }
+        ClientMemory memory = server.connectionLimits().memory();
+        lasting = memory.tryHoldStream(caller.client(), caller.connection());
+        if (lasting == null) {
+            server.gate().workload().refused(caller, ErrorCode.OVERLOADED);
+            abort(new GrpcStatus(GrpcStatus.GrpcCode.RESOURCE_EXHAUSTED, "raftd: " + memory.refusal()));
+        } else {
+            connection.addLastingCalls(1);
+        }
+    }
+
     /// Holds back the requests until the gate has decided.
     private void awaitAdmission(GrpcRoute route) {
-        paused = true;
+        pauseRequests(true);
         handler = _ -> {};
         // always a later task, because the connection has not finished opening this stream
         server.gate().admission().admit(caller, route.access(), path.substring(1),
@@ -137,12 +146,8 @@ final class GrpcStream implements GrpcCall {
                 case Result.Failed<Caller>(Failure refusal) -> finish(AuthStatuses.of(refusal));
                 case Result.Ok<Caller>(Caller identified) -> {
                     caller = identified;
-                    handler = method.open(this);
-                    boolean endedWithoutRequest = requestComplete && heldInput == null;
+                    open(method);
                     pauseRequests(false);
-                    if (endedWithoutRequest) {
-                        halfClosed();
-                    }
                 }
             }
         } catch (RuntimeException e) {
@@ -170,7 +175,7 @@ final class GrpcStream implements GrpcCall {
     private void expire() {
         cancel();
         finish(new GrpcStatus(GrpcStatus.GrpcCode.DEADLINE_EXCEEDED, "context deadline exceeded"));
-        connection.flush(connection.context());
+        connection.execute(() -> {});
     }
 
     /// Notifies the handler that the call ended early.
@@ -186,7 +191,7 @@ final class GrpcStream implements GrpcCall {
         }
     }
 
-    private void fault(RuntimeException e) {
+    private void fault(Exception e) {
         LOG.error("{} failed", path, e);
         cancel();
         finish(GrpcStatus.INTERNAL_ERROR);
@@ -194,83 +199,46 @@ final class GrpcStream implements GrpcCall {
 
     // input
 
-    /// @param last whether the request ends with this data
-    void data(ByteBuf data, boolean last) {
-        requestComplete |= last;
-        if (heldInput == null) {
-            read(data, last);
-        }
-        if (data.isReadable() && handler != null) {
-            heldInput = heldInput == null ? new BodyBuffer(server.connectionLimits().bodyBytes()) : heldInput;
-            if (!heldInput.append(data)) {
-                cancel();
-                finish(GrpcStatus.TOO_MANY_REQUESTS);
-            }
-        }
+    GrpcRequests requests() {
+        return requests;
+    }
+
+    @Override
+    public @Nullable GrpcHandler handler() {
+        return ended ? null : handler;
+    }
+
+    @Override
+    public void received(int messageBytes) {
+        metrics.received(messageBytes);
     }
 
     @Override
     public void pauseRequests(boolean now) {
-        paused = now;
-        BodyBuffer held = heldInput;
-        if (paused || reading || held == null) {
-            return;
-        }
-        // retained, because the handler may end the call
-        ByteBuf input = held.content().retain();
-        try {
-            read(input, requestComplete);
-            if (input.isReadable()) {
-                return;
+        requests.pause(now);
+    }
+
+    @Override
+    public FairQueue.@Nullable Ticket takeTicket() {
+        return requests.takeTicket();
+    }
+
+    @Override
+    public void failed(Exception cause) {
+        switch (cause) {
+            case GrpcException e -> {
+                countRefusal(e.status());
+                abort(e.status());
             }
-        } finally {
-            input.release();
-        }
-        dropHeldInput();
-        if (writable) {
-            returnWindow();
-        }
-        if (requestComplete) {
-            halfClosed();
+            case InvalidProtocolBufferException e -> abort(undecodable(e));
+            default -> fault(cause);
         }
     }
 
-    private void dropHeldInput() {
-        if (heldInput != null) {
-            heldInput.clear();
-            heldInput = null;
-        }
-    }
-
-    private void read(ByteBuf data, boolean last) {
-        reading = true;
-        try {
-            while (data.isReadable() && handler != null && !paused) {
-                byte[] message = reader.read(data);
-                if (message != null) {
-                    messageStartNanos = 0;
-                    metrics.received(message.length);
-                    if (!last && message.length > UNCOUNTED_BYTES_MAX && takesOneRequest()) {
-                        holdRequest(message.length);
-                    }
-                    handler.message(message);
-                }
-            }
-            if (messageStartNanos == 0 && (reader.isIncomplete() || heldRequestBytes > 0)) {
-                messageStartNanos = System.nanoTime();
-            }
-        } catch (GrpcException e) {
-            countRefusal(e.status());
-            cancel();
-            finish(e.status());
-        } catch (InvalidProtocolBufferException e) {
-            cancel();
-            finish(undecodable(e));
-        } catch (RuntimeException e) {
-            fault(e);
-        } finally {
-            reading = false;
-        }
+    @Override
+    public void abort(GrpcStatus status) {
+        cancel();
+        finish(status);
     }
 
     /// Counts a request that the gate never sees.
@@ -289,67 +257,12 @@ final class GrpcStream implements GrpcCall {
                 : new GrpcStatus(GrpcStatus.GrpcCode.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage());
     }
 
-    private boolean takesOneRequest() {
-        return handler instanceof GrpcMethod.UnaryHandler || handler instanceof GrpcMethod.SingleRequestHandler;
-    }
-
-    private void holdRequest(int bytes) throws GrpcException {
-        if (!server.connectionLimits().bodyBytes().tryAcquire(bytes)) {
-            throw new GrpcException(GrpcStatus.TOO_MANY_REQUESTS);
-        }
-        heldRequestBytes += bytes;
-    }
-
-    private void releaseRequest() {
-        if (heldRequestBytes > 0) {
-            server.connectionLimits().bodyBytes().release(heldRequestBytes);
-            heldRequestBytes = 0;
-            messageStartNanos = 0;
-        }
-    }
-
-    void halfClosed() {
-        requestComplete = true;
-        releaseRequest();
-        if (handler == null || heldInput != null) {
-            return;
-        }
-        if (reader.isIncomplete()) {
-            cancel();
-            finish(new GrpcStatus(GrpcStatus.GrpcCode.INTERNAL, "the request ended in the middle of a message"));
-            return;
-        }
-        try {
-            handler.halfClosed();
-        } catch (RuntimeException e) {
-            fault(e);
-        }
-    }
-
-    /// Ends the call if the client does not finish a message in time.
-    void enforceMessageTimeout(long nanosMax) {
-        if (!ended && messageStartNanos != 0 && System.nanoTime() - messageStartNanos > nanosMax) {
-            cancel();
-            finish(new GrpcStatus(GrpcStatus.GrpcCode.DEADLINE_EXCEEDED, "the request message did not arrive in time"));
-        }
-    }
-
     /// Ends a call that waits for something that may never happen, such as a watch or a lock. Called when the member shuts down.
     void endIfEndless() {
-        if (!ended && streamed == null && !(handler instanceof GrpcMethod.UnaryHandler)) {
+        if (!ended && (streamed == null || lasting != null) && !(handler instanceof GrpcMethod.UnaryHandler)) {
             cancel();
             finish(GrpcStatus.STOPPED);
         }
-    }
-
-    /// Whether to return these bytes to the flow control window now. If not, they are withheld until the client reads its responses, and
-    /// the handler has taken the earlier requests.
-    boolean mayReceive(int bytes) {
-        if (writable && heldInput == null || ended) {
-            return true;
-        }
-        withheldWindowBytes += bytes;
-        return false;
     }
 
     void writabilityChanged(boolean now) {
@@ -358,9 +271,7 @@ final class GrpcStream implements GrpcCall {
         if (!becameWritable) {
             return;
         }
-        if (heldInput == null) {
-            returnWindow();
-        }
+        requests.invite();
         if (handler != null && !ended) {
             try {
                 handler.writable();
@@ -370,20 +281,10 @@ final class GrpcStream implements GrpcCall {
         }
     }
 
-    private void returnWindow() {
-        int bytes = withheldWindowBytes;
-        withheldWindowBytes = 0;
-        if (bytes > 0) {
-            try {
-                connection.connection().local().flowController().consumeBytes(stream, bytes);
-            } catch (Http2Exception e) {
-                LOG.debug("cannot return the flow control window of {}", path, e);
-            }
-        }
-    }
-
     void streamClosed() {
-        returnWindow();
+        if (lasting != null && lasting.release()) {
+            connection.addLastingCalls(-1);
+        }
         cancel();
         markEnded(GrpcStatus.GrpcCode.CANCELLED);
     }
@@ -402,6 +303,11 @@ final class GrpcStream implements GrpcCall {
     }
 
     @Override
+    public UnreadResponses unread() {
+        return connection.unreadResponses();
+    }
+
+    @Override
     public RequestMemory memory() {
         return server.gate().memory();
     }
@@ -415,7 +321,7 @@ final class GrpcStream implements GrpcCall {
     public void respond(MessageLite message) {
         connection.execute(() -> {
             ResponseBatch batch = connection.responses();
-            if (batch != null && requestComplete && !ended && !headSent && batch.add(stream, message)) {
+            if (batch != null && requests.isComplete() && !ended && !headSent && batch.add(stream, message)) {
                 metrics.sent(message.getSerializedSize());
                 handler = null;
                 markEnded(GrpcStatus.GrpcCode.OK);
@@ -471,6 +377,7 @@ final class GrpcStream implements GrpcCall {
 
             @Override
             public void ended(@Nullable Throwable failure) {
+                streamed = null;
                 done.accept(GrpcStatus.of(failure));
             }
         });
@@ -600,11 +507,11 @@ final class GrpcStream implements GrpcCall {
     }
 
     /// A status cannot follow an incomplete message. REFUSED_STREAM and ENHANCE_YOUR_CALM would tell the client that a write was not
-    /// applied, and etcd's Go client repeats even a write after CANCEL.
+    /// applied, and etcd's Go client repeats even a write after CANCEL, but gives up a watch.
     static Http2Error resetCode(String path, GrpcStatus status) {
         boolean isFault = status.code() == GrpcStatus.GrpcCode.UNKNOWN || status.code() == GrpcStatus.GrpcCode.INTERNAL;
         boolean mayWrite = path.startsWith("/etcdserverpb.KV/") && !isRange(path);
-        return isFault || mayWrite ? Http2Error.INTERNAL_ERROR : Http2Error.CANCEL;
+        return isFault || mayWrite || path.endsWith("/Watch") ? Http2Error.INTERNAL_ERROR : Http2Error.CANCEL;
     }
 
     private void markEnded(GrpcStatus.GrpcCode code) {
@@ -612,9 +519,7 @@ final class GrpcStream implements GrpcCall {
             return;
         }
         ended = true;
-        reader.close();
-        releaseRequest();
-        dropHeldInput();
+        requests.close();
         if (streamed != null) {
             streamed.abort(StreamedResponse.AbortReason.CLIENT_GONE);
         }
@@ -631,7 +536,7 @@ final class GrpcStream implements GrpcCall {
     private void write(Http2Headers part, boolean last) {
         ChannelHandlerContext ctx = connection.context();
         ChannelFuture written = connection.encoder().writeHeaders(ctx, stream.id(), part, 0, last, ctx.newPromise());
-        if (last && requestComplete) {
+        if (last && requests.isComplete()) {
             connection.closeStream(stream, written);
         } else if (last) {
             written.addListener(done -> {

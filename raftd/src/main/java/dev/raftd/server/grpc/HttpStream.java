@@ -1,5 +1,6 @@
 package dev.raftd.server.grpc;
 
+import dev.raftd.server.net.RequestIntake;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.AbstractChannel;
@@ -17,6 +18,7 @@ import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.HttpUtil;
@@ -29,17 +31,20 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.HttpConversionUtil;
 import io.netty.util.concurrent.PromiseCombiner;
 import java.net.SocketAddress;
-import io.netty.handler.codec.http.HttpRequest;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /// An HTTP/2 stream that is no gRPC call. To the HTTP routes, it is a connection that carries one request. Confined to its event loop.
 final class HttpStream extends AbstractChannel {
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);
+    private static final int BODY_WINDOW_BYTES = 1 << 20;
     private static final Pattern TARGET = Pattern.compile("[!-~]+");
 
     private final GrpcConnection connection;
     private final Http2Stream stream;
+    private final ReceiveWindows.Window window;
+    private long bodyBytes;
+    private boolean isComplete;
     private final ChannelConfig config = new DefaultChannelConfig(this);
     private boolean open = true;
     /// Whether flushed parts are waiting for the client's window. They stay in the outbound buffer, so that writers notice.
@@ -50,6 +55,7 @@ final class HttpStream extends AbstractChannel {
         super(connection.context().channel());
         this.connection = connection;
         this.stream = stream;
+        window = connection.windows().of(stream);
     }
 
     /// @param last whether the request ends with its headers
@@ -57,7 +63,7 @@ final class HttpStream extends AbstractChannel {
         serve.accept(this);
         parent().eventLoop().register(this);
         pipeline().fireChannelRead(request(headers, last));
-        data(Unpooled.EMPTY_BUFFER, last);
+        data(Unpooled.EMPTY_BUFFER, 0, last);
     }
 
     private HttpRequest request(Http2Headers headers, boolean last) {
@@ -79,7 +85,10 @@ final class HttpStream extends AbstractChannel {
     }
 
     /// @param last whether the request ends with this data
-    void data(ByteBuf data, boolean last) {
+    void data(ByteBuf data, int padding, boolean last) {
+        window.received(data.readableBytes() + padding);
+        bodyBytes += data.readableBytes();
+        isComplete |= last;
         if (open && (last || data.isReadable())) {
             pipeline().fireChannelRead(last ? new DefaultLastHttpContent(data.retain()) : new DefaultHttpContent(data.retain()));
         }
@@ -184,9 +193,13 @@ final class HttpStream extends AbstractChannel {
         doClose();
     }
 
-    /// The connection delivers the request; its route limits the size.
+    /// Called after each part of the body, unless the request waits for room.
     @Override
-    protected void doBeginRead() {}
+    protected void doBeginRead() {
+        if (!isComplete && stream.state() != Http2Stream.State.CLOSED) {
+            window.open(bodyBytes < RequestIntake.FREE_BYTES ? 0 : BODY_WINDOW_BYTES);
+        }
+    }
 
     @Override
     public ChannelConfig config() {

@@ -21,7 +21,9 @@ import dev.raftd.server.http.JsonBodies;
 import dev.raftd.server.http.Route;
 import dev.raftd.server.http.StreamOutput;
 import dev.raftd.server.http.Streaming;
+import dev.raftd.server.memory.FairQueue;
 import dev.raftd.server.net.StreamedResponse;
+import dev.raftd.server.net.UnreadResponses;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
@@ -95,6 +97,9 @@ final class JsonGateway {
             call.metrics = GrpcMetrics.UNEXPORTED;
         }
         try {
+            if (exchange.isOverdue()) {
+                throw new GrpcException(GrpcStatus.TOO_MANY_REQUESTS);
+            }
             GrpcRoute route = router.find(method.grpcPath(), call.caller);
             Access access = isOwnApi && route.access() == Access.KEYS ? Access.IDENTITY : route.access();
             Caller admitted = admission.mayLackUsers(route.access()) ? null : admission.tryAdmit(call.caller, access);
@@ -108,14 +113,15 @@ final class JsonGateway {
         }
     }
 
-    private void awaitAdmission(GrpcMethod method, Access access, JsonCall call, byte[] body, boolean isOwnApi) throws GrpcException {
-        PendingCall pending = new PendingCall(call);
-        pending.hold(body.length);
+    private void awaitAdmission(GrpcMethod method, Access access, JsonCall call, byte[] body, boolean isOwnApi) {
+        // the body stays in memory until the decision, even if the client disconnects
+        FairQueue.Ticket ticket = call.takeTicket();
         call.handler = _ -> {};
         call.exchange.onDisconnect(call::disconnected);
         admission.admit(call.caller, access, call.method.grpcPath().substring(1), Reply.on(call::execute, result -> {
-            pending.release();
+            call.exchange.hold(ticket);
             if (call.ended) {
+                call.exchange.releaseTicket();
                 return;
             }
             switch (result) {
@@ -144,6 +150,9 @@ final class JsonGateway {
                 handler.message(message);
             }
             handler.halfClosed();
+            if (!handler.isUnary()) {
+                call.exchange.releaseTicket();
+            }
         } catch (InvalidProtocolBufferException e) {
             if (!call.isStartCounted) {
                 // etcd's gateway makes no call for invalid JSON
@@ -255,6 +264,16 @@ final class JsonGateway {
         @Override
         public Caller caller() {
             return caller;
+        }
+
+        @Override
+        public FairQueue.@Nullable Ticket takeTicket() {
+            return exchange.takeTicket();
+        }
+
+        @Override
+        public UnreadResponses unread() {
+            return exchange.unread();
         }
 
         @Override
@@ -388,6 +407,15 @@ final class JsonGateway {
             });
         }
 
+        @Override
+        public void stream(StreamedResponse.Body body, Consumer<GrpcStatus> done) {
+            if (out == null) {
+                super.stream(body, done);
+            } else {
+                out.write(body, failure -> done.accept(GrpcStatus.of(failure)));
+            }
+        }
+
         private void write(byte[] line) {
             StreamOutput destination = ensureStarted(HttpResponseStatus.OK);
             if (!closed) {
@@ -421,7 +449,7 @@ final class JsonGateway {
                 if (closed) {
                     return;
                 }
-                if (status.code() != GrpcStatus.GrpcCode.OK) {
+                if (status.code() != GrpcStatus.GrpcCode.OK && !output.isInPart()) {
                     write(JsonMessages.errorLine(status, http));
                 }
                 output.end();

@@ -85,14 +85,18 @@ final class JsonMessages {
 
             @Override
             public void send(LargeMessage message) {
-                if (asLines) {
-                    throw new IllegalStateException("a stream consists of small messages");
-                }
                 try (JsonGenerator json = JsonBodies.generator(response)) {
                     json.writeStartObject();
+                    if (asLines) {
+                        json.writeObjectFieldStart("result");
+                    }
                     Fields fields = new Fields(response, json);
                     message.describe(fields);
                     fields.end();
+                    if (asLines) {
+                        json.writeEndObject();
+                        json.writeRaw('\n');
+                    }
                     sent.accept(Math.clamp(fields.bytes, 0, Integer.MAX_VALUE));
                 } catch (IOException e) {
                     throw new UncheckedIOException("writing to memory cannot fail", e);

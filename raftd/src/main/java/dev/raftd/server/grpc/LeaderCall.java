@@ -41,6 +41,11 @@ final class LeaderCall extends ForwardingCall implements GrpcHandler, Forwarder.
     }
 
     @Override
+    public boolean isUnary() {
+        return true;
+    }
+
+    @Override
     public void message(byte[] message) {
         framed = ByteBuffer.allocate(PREFIX_BYTES + message.length).put((byte) 0).putInt(message.length).put(message).array();
     }

@@ -3,6 +3,7 @@ package dev.raftd.server.grpc;
 import com.google.protobuf.MessageLite;
 import dev.raftd.server.gate.RequestMemory;
 import dev.raftd.server.memory.Budget;
+import dev.raftd.server.memory.FairQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +24,17 @@ public final class PendingCall extends ForwardingCall {
         this.call = call;
     }
 
-    /// Counts memory that the request occupies.
+    /// Keeps the memory with which the request has started, or else counts it now.
+    public void holdRequest(int bytes) throws GrpcException {
+        FairQueue.Ticket ticket = takeTicket();
+        if (ticket == null) {
+            hold(bytes);
+        } else {
+            onRelease(ticket::release);
+        }
+    }
+
+    /// Counts further memory that the request occupies.
     ///
     /// @throws GrpcException if the limit of [RequestMemory] is reached
     public void hold(int bytes) throws GrpcException {

@@ -4,10 +4,12 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.server.gate.Caller;
 import dev.raftd.server.gate.Credential;
 import dev.raftd.server.gate.Gate;
+import dev.raftd.server.memory.FairQueue;
 import dev.raftd.server.net.BodyBuffer;
 import dev.raftd.server.net.CertificateUser;
 import dev.raftd.server.net.ConnectionLimits;
 import dev.raftd.server.net.HttpConfig;
+import dev.raftd.server.net.RequestIntake;
 import dev.raftd.server.net.StreamedResponse;
 import dev.raftd.server.net.UnreadResponses;
 import dev.raftd.server.reply.Uncaught;
@@ -18,6 +20,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -38,10 +41,9 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -69,9 +71,13 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private final ServerContext server;
     private final ClientServer.Routing routing;
     private final Caller caller;
-    private final RequestDecoder decoder;
+    /// Null for a stream of HTTP/2.
+    private final @Nullable RequestDecoder decoder;
     private final Queue<Object> bufferedInput = new ArrayDeque<>();
     private final BodyBuffer body;
+    /// Null before the first request.
+    private @Nullable RequestIntake intake;
+    private RequestIntake.@Nullable Upload upload;
     private final UnreadResponses unread;
     /// The large response that is being sent.
     private @Nullable StreamedResponse streamed;
@@ -88,7 +94,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private boolean processing;
     private long stateStartNanos = System.nanoTime();
 
-    ClientConnection(ServerContext server, ClientServer.Routing routing, Caller caller, RequestDecoder decoder) {
+    ClientConnection(ServerContext server, ClientServer.Routing routing, Caller caller, @Nullable RequestDecoder decoder) {
         this.server = server;
         this.routing = routing;
         this.caller = caller;
@@ -111,11 +117,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         output = new ResponseOutput(ctx, unread.progress());
-        // a Unix domain socket has no IP address
-        InetAddress address = ctx.channel().remoteAddress() instanceof InetSocketAddress remote
-                ? remote.getAddress()
-                : InetAddress.getLoopbackAddress();
-        ConnectionLimits.ConnectionSlot heldSlot = server.connectionLimits().enter(this::evict, address);
+        ConnectionLimits.ConnectionSlot heldSlot = server.connectionLimits().enter(this::evict, ctx.channel(), caller.client(),
+                caller.connection());
         slot = heldSlot;
         server.metrics().connections(1);
         if (heldSlot.limitError() != null) {
@@ -140,10 +143,12 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
         ConnectionLimits.ConnectionSlot heldSlot = slot;
         slot = null;
+        // the task must not keep this handler in memory
+        HttpMetrics metrics = server.metrics();
         return () -> {
             if (heldSlot != null) {
                 heldSlot.release().run();
-                server.metrics().connections(-1);
+                metrics.connections(-1);
             }
         };
     }
@@ -172,6 +177,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         state = ClientConnectionState.CLOSING;
         stateStartNanos = System.nanoTime();
         body.clear();
+        resetUpload();
         for (Object o = bufferedInput.poll(); o != null; o = bufferedInput.poll()) {
             ReferenceCountUtil.release(o);
         }
@@ -253,7 +259,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         if (inputEnded) {
             closeWhenWritten();
         } else {
-            channel().config().setAutoRead(true);
+            channel().config().setAutoRead(!isWaiting());
         }
     }
 
@@ -312,18 +318,97 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             refuse(new BadRequestException(ErrorCode.BODY_TOO_LARGE, "the body is larger than " + max + " bytes"));
             return;
         }
+        HttpRequest head = Objects.requireNonNull(request);
+        ByteBuf part = content.content();
+        int partBytes = part.readableBytes();
+        int requestBytes = head.uri().length() + body.size() + partBytes;
+        boolean isComplete = content instanceof LastHttpContent;
         // a body that arrives in one piece bypasses the buffer limit, so clients with incomplete bodies cannot block other writes
-        if (body.size() == 0 && content instanceof LastHttpContent) {
-            serve(ByteBufUtil.getBytes(content.content()));
-            return;
-        }
-        if (!body.append(content.content())) {
+        if (isComplete && body.size() == 0 && tryStart(to, requestBytes)) {
+            serve(ByteBufUtil.getBytes(part));
+        } else if (!body.append(part)) {
             refuse(new BadRequestException(ErrorCode.OVERLOADED, "incomplete request bodies already take "
-                    + server.config().limits().sizes().bufferedBytesMax() + " bytes, which is the limit"));
-            return;
-        }
-        if (content instanceof LastHttpContent) {
+                    + server.connectionLimits().bodyBytes().max() + " bytes, which is the limit"));
+        } else if (isComplete && tryStart(to, requestBytes)) {
             serve(body.take());
+        } else if (isComplete) {
+            enter(ClientConnectionState.BUSY);
+            upload().awaitStart(requestBytes);
+        } else if (body.size() >= RequestIntake.FREE_BYTES) {
+            upload().received(partBytes);
+            channel().config().setAutoRead(upload().mayArrive(HttpUtil.getContentLength(head, max)));
+        }
+    }
+
+    // waiting for memory
+
+    private RequestIntake intake() {
+        if (intake == null) {
+            EventLoop loop = channel().eventLoop();
+            intake = decoder == null
+                    ? channel().parent().attr(RequestIntake.SHARED).get()
+                    : new RequestIntake(server.connectionLimits(), gate().memory().queue(), loop, loop);
+        }
+        return intake;
+    }
+
+    private boolean tryStart(Route to, int bytes) {
+        if (Router.isDiagnostic(to)) {
+            return true;
+        }
+        FairQueue.Ticket ticket = intake().tryStart(bytes);
+        if (ticket != null) {
+            Objects.requireNonNull(exchange).hold(ticket);
+        }
+        return ticket != null;
+    }
+
+    private boolean isWaiting() {
+        return upload != null && upload.isWaiting();
+    }
+
+    private void resetUpload() {
+        if (upload != null) {
+            upload.reset();
+            upload = null;
+            channel().config().setAutoRead(bufferedInput.isEmpty());
+        }
+    }
+
+    private RequestIntake.Upload upload() {
+        if (upload == null) {
+            upload = intake().upload(new WaitingRequest());
+        }
+        return upload;
+    }
+
+    private final class WaitingRequest implements RequestIntake.Listener {
+        @Override
+        public void mayArrive() {
+            // restarts the body's timeout
+            enter(ClientConnectionState.BODY);
+            channel().config().setAutoRead(true);
+        }
+
+        @Override
+        public void mayStart(FairQueue.Ticket ticket) {
+            Objects.requireNonNull(exchange).hold(ticket);
+            serve(body.take());
+        }
+
+        @Override
+        public void waitedTooLong(String budget) {
+            if (Objects.requireNonNull(route).body() == Route.BodyKind.UNLABELLED_JSON) {
+                // the gateway has its own format for errors
+                Objects.requireNonNull(exchange).markOverdue();
+                keepAlive = false;
+                body.clear();
+                serve(new byte[0]);
+            } else {
+                refuse(new BadRequestException(ErrorCode.OVERLOADED,
+                        "the request has waited " + server.config().limits().times().client().queueTimeout().toMillis()
+                                + " ms for memory, because other requests fill the budget " + budget));
+            }
         }
     }
 
@@ -335,13 +420,13 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             throw new IllegalStateException("received a request body before its headers");
         }
         enter(ClientConnectionState.BUSY);
+        resetUpload();
         try {
             ClientRequest complete = new ClientRequest(head.method(), head.uri(), head.headers(), received);
             // the gateway's requests are counted and admitted as gRPC calls
             if (to.body() == Route.BodyKind.UNLABELLED_JSON) {
                 to.handler().handle(complete, current);
             } else {
-                current.holdBody(head.uri().length() + received.length);
                 current.admit(to, complete);
             }
         } catch (BadRequestException e) {
@@ -436,6 +521,14 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    void untrack() {
+        streamed = null;
+    }
+
+    boolean isTracking() {
+        return streamed != null;
+    }
+
     /// Sends the head of a response whose length is unknown.
     void beginChunks(Exchange answered, HttpResponse head) {
         // HTTP/1.0 has no chunks: the response ends with the connection
@@ -503,20 +596,21 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
         switch (state) {
             case HEAD -> {
-                long start = decoder.isReadingHead()
+                boolean isReadingHead = decoder != null && decoder.isReadingHead();
+                long start = decoder != null && isReadingHead
                         ? Math.max(decoder.headStartNanos() - stateStartNanos, 0) + stateStartNanos
                         : stateStartNanos;
-                if (decoder.isReadingHead() && ResponseOutput.hasElapsed(start, now, times.headMillis())) {
+                if (isReadingHead && ResponseOutput.hasElapsed(start, now, times.headMillis())) {
                     refuse(new BadRequestException(ErrorCode.REQUEST_TIMEOUT,
                             "the headers did not arrive within " + times.headMillis() + " ms"));
                 } else if (limitError() != null && ResponseOutput.hasElapsed(start, now, times.headMillis())) {
                     refuseOverLimit();
-                } else if (!decoder.isReadingHead() && ResponseOutput.hasElapsed(start, now, times.idleMillis())) {
+                } else if (!isReadingHead && ResponseOutput.hasElapsed(start, now, times.idleMillis())) {
                     close();
                 }
             }
             case BODY -> {
-                if (ResponseOutput.hasElapsed(stateStartNanos, now, times.bodyMillis())) {
+                if (!isWaiting() && ResponseOutput.hasElapsed(stateStartNanos, now, times.bodyMillis())) {
                     refuse(new BadRequestException(ErrorCode.REQUEST_TIMEOUT,
                             "the body did not arrive within " + times.bodyMillis() + " ms"));
                 }
@@ -569,6 +663,11 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
 
     void endStream() {
+        if (isTracking()) {
+            // the client must not take the beginning of a large part for all of it
+            close();
+            return;
+        }
         enterClosing();
         out().write(LastHttpContent.EMPTY_LAST_CONTENT).addListener(f -> out().linger());
     }

@@ -98,6 +98,8 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
     private void tick() {
         tickTask.run();
         context.gate().tick();
+        context.connectionLimits().arriving().tick();
+        context.largeResponses().divideAmong(context.connectionLimits().count());
         context.largeResponses().tick();
         if (context.departure().tick()) {
             channels.forEach(channel -> channel.eventLoop().execute(() -> http2.announceShutdown(channel)));
@@ -176,7 +178,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
             // gRPC has no use for a half-closed connection, and would keep its calls
             channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
             Runnable serveHttp2 = () -> channel.pipeline().addLast(http2.connection(caller, limitError, stream -> {
-                stream.pipeline().addLast(new ClientConnection(context, byRole.get(role), caller, decoder));
+                stream.pipeline().addLast(new ClientConnection(context, byRole.get(role), caller, null));
                 channels.add(stream);
             }));
             if (takesCalls() || role != ListenerRole.CLIENTS || limitError != null) {

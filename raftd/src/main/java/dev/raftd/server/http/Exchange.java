@@ -8,8 +8,7 @@ import dev.raftd.server.gate.Access;
 import dev.raftd.server.gate.Admission;
 import dev.raftd.server.gate.Caller;
 import dev.raftd.server.gate.Credential;
-import dev.raftd.server.gate.RequestMemory;
-import dev.raftd.server.memory.Budget;
+import dev.raftd.server.memory.FairQueue;
 import dev.raftd.server.net.LargeResponses;
 import dev.raftd.server.net.StreamedResponse;
 import dev.raftd.server.net.UnreadResponses;
@@ -49,6 +48,7 @@ public final class Exchange {
     /// Errors that usually clear up within a second. Their responses contain Retry-After.
     private static final Set<ErrorCode> TEMPORARY = EnumSet.of(ErrorCode.OVERLOADED, ErrorCode.NO_LEADER, ErrorCode.LEADER_URL_UNKNOWN,
             ErrorCode.LEADER_CHANGED, ErrorCode.SNAPSHOT_REPLACED, ErrorCode.RATE_LIMITED);
+    private static final int UNCOUNTED_BYTES_MAX = 1 << 10;
     private static final ObjectWriter PROBLEMS = JsonBodies.writer(Problem.class);
 
     private final ClientConnection connection;
@@ -61,7 +61,8 @@ public final class Exchange {
     private boolean answered;
     private HttpHeaders headers = EmptyHttpHeaders.INSTANCE;
     private @Nullable Runnable disconnectTask;
-    private Budget.@Nullable Claim heldBody;
+    private FairQueue.@Nullable Ticket ticket;
+    private boolean isOverdue;
 
     Exchange(ClientConnection connection, Caller caller, String requestId) {
         this.caller = caller;
@@ -78,15 +79,32 @@ public final class Exchange {
         }
     }
 
-    /// Counts the request's path and body towards the limit of [RequestMemory] until the request is answered.
-    void holdBody(int bytes) throws BadRequestException {
-        if (!RequestMemory.isCounted(bytes)) {
-            return;
+    /// Keeps the request's memory until it is answered.
+    public void hold(FairQueue.@Nullable Ticket granted) {
+        ticket = granted;
+    }
+
+    /// Leaves it to the caller to release the request's memory; null if there is none.
+    public FairQueue.@Nullable Ticket takeTicket() {
+        FairQueue.Ticket taken = ticket;
+        ticket = null;
+        return taken;
+    }
+
+    public void releaseTicket() {
+        FairQueue.Ticket taken = takeTicket();
+        if (taken != null) {
+            taken.release();
         }
-        heldBody = connection.gate().memory().hold(bytes);
-        if (heldBody == null) {
-            throw new BadRequestException(ErrorCode.OVERLOADED, connection.gate().memory().refusal());
-        }
+    }
+
+    void markOverdue() {
+        isOverdue = true;
+    }
+
+    /// Whether a request to the gateway has waited too long for memory. It then has no body, and must be refused.
+    public boolean isOverdue() {
+        return isOverdue;
     }
 
     /// Runs the route's handler once the gate has admitted the caller.
@@ -124,9 +142,7 @@ public final class Exchange {
 
     private void markAnswered() {
         answered = true;
-        if (heldBody != null) {
-            heldBody.release();
-        }
+        releaseTicket();
     }
 
     /// Adds a header to the response.
@@ -165,6 +181,8 @@ public final class Exchange {
         disconnectTask = null;
         if (task != null) {
             task.run();
+            // the task has cancelled the request, which may therefore get no answer
+            releaseTicket();
         }
     }
 
@@ -382,7 +400,7 @@ public final class Exchange {
         }
         markAnswered();
         int bytes = response.content().readableBytes();
-        boolean isCounted = bytes >= LargeResponses.LARGE_BYTES && unread().addIgnoringLimit(bytes);
+        boolean isCounted = bytes > UNCOUNTED_BYTES_MAX && unread().addIgnoringLimit(bytes);
         ChannelFuture written = connection.answer(this, response, last);
         if (isCounted) {
             written.addListener(f -> unread().remove(bytes));

@@ -1,6 +1,8 @@
 package dev.raftd.server.http;
 
+import dev.raftd.server.net.StreamedResponse;
 import dev.raftd.server.net.UnreadResponses;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http.DefaultHttpContent;
@@ -12,6 +14,8 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A streaming response. Confined to the event loop, except for [#later].
 public final class StreamOutput {
@@ -80,6 +84,42 @@ public final class StreamOutput {
 
     public void write(byte[] part) {
         connection.out().writeWithoutFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(part)));
+    }
+
+    /// Writes a part of any size. Nothing else may be written until it has ended. If it fails, the connection is closed.
+    ///
+    /// @param ended receives null or the failure
+    public void write(StreamedResponse.Body part, Consumer<@Nullable Throwable> ended) {
+        StreamedResponse response = new StreamedResponse(connection.gate().pool(), connection.unread(), new StreamedResponse.Sink() {
+            @Override
+            public void execute(Runnable task) {
+                later(task);
+            }
+
+            @Override
+            public void write(ByteBuf chunk, boolean last, Consumer<Boolean> written) {
+                var _ = connection.writeChunk(chunk, false).addListener(f -> written.accept(f.isSuccess()));
+            }
+
+            @Override
+            public void ended(@Nullable Throwable failure) {
+                connection.untrack();
+                if (failure != null) {
+                    abort();
+                }
+                if (failure != null && !(failure instanceof StreamedResponse.AbortedException)) {
+                    exchange.fault(failure);
+                }
+                ended.accept(failure);
+            }
+        });
+        connection.track(response);
+        response.start(part);
+    }
+
+    /// Whether a large part has not ended yet.
+    public boolean isInPart() {
+        return connection.isTracking();
     }
 
     /// See [UnreadResponses#addOrWait]. Thread-safe.

@@ -18,12 +18,16 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Records the beginning and the end of each kind of trouble that this member's own clients cause. One thread calls [#sample].
 final class ClientIncidents {
     static final Set<CauseCode> CODES = EnumSet.of(CauseCode.STORE_FULL, CauseCode.STORE_FILLING, CauseCode.WRITE_FLOOD,
             CauseCode.HEAVY_READS,
-            CauseCode.WATCH_LEAK, CauseCode.LEASE_LEAK, CauseCode.LEASES_EXPIRED, CauseCode.HOT_KEY, CauseCode.REQUESTS_REFUSED);
+            CauseCode.WATCH_LEAK, CauseCode.LEASE_LEAK, CauseCode.LEASES_EXPIRED, CauseCode.HOT_KEY, CauseCode.REQUESTS_REFUSED,
+            CauseCode.CONNECTIONS_SHORT, CauseCode.COMPACTED_EARLY);
+    private static final Logger LOG = LoggerFactory.getLogger(ClientIncidents.class);
     /// Keeps many clients with the same trouble from filling the history.
     private static final int SUBJECTS_MAX = 16;
 
@@ -55,7 +59,7 @@ final class ClientIncidents {
     }
 
     void sample(Workload workload, UnaryOperator<Workload> withoutKeys, long nowMillis) {
-        List<ClientFinding> findings = ClientTrouble.problems(List.of(workload));
+        List<ClientFinding> findings = ClientTrouble.incidents(List.of(workload));
         if (findings.isEmpty() && ongoing.isEmpty()) {
             return;
         }
@@ -69,12 +73,15 @@ final class ClientIncidents {
                 log.add(open.incident.ended(nowMillis));
             }
             if (begins) {
-                List<ClientFinding> plain = of(code, ClientTrouble.problems(List.of(withoutKeys.apply(workload))));
+                List<ClientFinding> plain = of(code, ClientTrouble.incidents(List.of(withoutKeys.apply(workload))));
                 Incident begun = new Incident(nowMillis, code.toString(), 0, news < plain.size() ? plain.get(news).sentence() : "",
                         current.get(news).sentence());
                 known.add(Subject.of(current.get(news)));
                 ongoing.put(code, new Episode(begun, known));
                 log.add(begun);
+                if (code == CauseCode.CONNECTIONS_SHORT) {
+                    LOG.warn("{}; {}", begun.detail(), current.get(news).next());
+                }
             } else if (current.isEmpty()) {
                 ongoing.remove(code);
             }

@@ -1,7 +1,10 @@
 package dev.raftd.server.inspect;
 
+import dev.raftd.api.EarlyCompaction;
 import io.prometheus.metrics.core.metrics.Histogram;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /// A replica's counters since it started. Thread-safe.
 public final class Counters {
@@ -39,6 +42,8 @@ public final class Counters {
     /// Forwarded proposals that contain no valid command.
     public final LongAdder unreadableProposals = new LongAdder();
 
+    /// The last early compaction by this member, until a sampler takes it.
+    public final AtomicReference<@Nullable EarlyCompaction> earlyCompaction = new AtomicReference<>();
     public final LongAdder snapshotsTaken = new LongAdder();
     public final LongAdder snapshotsInstalled = new LongAdder();
 }

@@ -2,10 +2,10 @@ package dev.raftd.server.inspect;
 
 import dev.raftd.api.Capacity;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Evidence;
 import dev.raftd.api.Evidence.LastHeard;
 import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence.Loop;
-import dev.raftd.api.Evidence;
 import dev.raftd.api.StatusResponse.DiskStatus;
 import dev.raftd.api.StatusResponse.WatchStatus;
 import dev.raftd.server.kv.StoreState;
@@ -24,8 +24,8 @@ public record Observation(MemberView view, @Nullable ErrorCode notServingReason,
     public Capacity capacity() {
         StoreState store = view.store();
         long freeBytes = disk.status.freeBytes();
-        return Capacity.of(new Capacity.LimitUse(store.usage().bytes(), store.quotaBytes()),
-                new Capacity.LimitUse(store.usage().indexBytes(), store.indexBytesMax(disk.space.ownIndexBytesMax)),
+        return Capacity.of(new Capacity.LimitUse(store.countedBytes(), store.quotaBytes()),
+                new Capacity.LimitUse(store.countedIndexBytes(), store.indexBytesMax(disk.space.ownIndexBytesMax)),
                 new Capacity.LimitUse(disk.space.fileBytes, freeBytes < 0 ? 0 : disk.space.fileBytes + freeBytes));
     }
 

@@ -2,6 +2,7 @@ package dev.raftd.server.kv;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.server.mvcc.SystemTable;
+import dev.raftd.server.mvcc.Usage;
 import dev.raftd.server.mvcc.View;
 
 /// The format levels. A level determines which commands exist, what they do, and what a snapshot contains.
@@ -33,11 +34,13 @@ public final class FormatLevel {
     public static final int FOLLOW = 6;
     /// Release 0.4.0: adds forwarding and the [SwitchAttempt]. A copy reaches it with the first command for either.
     public static final int SWITCH = 7;
-    /// The highest level to which a cluster rises by itself. It reaches a higher one with the first command that needs it, so that a cluster
-    /// without such commands can still be rolled back.
+    /// Release 0.6.0: tombstones no longer count towards the quota and the index limit. A cluster reaches it when deleting its keys could
+    /// fill the store.
+    public static final int FREE_TOMBSTONES = 8;
+    /// The level to which every cluster rises. It reaches a higher one only when it needs it, so that it can be rolled back until then.
     public static final int AUTOMATIC_MAX = LEASE_CHECKPOINTS;
     /// The highest level that this release supports.
-    public static final int NEWEST = SWITCH;
+    public static final int NEWEST = FREE_TOMBSTONES;
 
     private FormatLevel() {}
 
@@ -55,6 +58,11 @@ public final class FormatLevel {
     /// The number in the header of a snapshot at this level.
     static int snapshotFormat(int level) {
         return level + 1;
+    }
+
+    /// The part of a store that counts towards neither the quota nor the index limit.
+    static long uncountedBytes(int level, Usage usage) {
+        return level >= FREE_TOMBSTONES ? usage.tombstoneBytes() : 0;
     }
 
     static int of(View view) {

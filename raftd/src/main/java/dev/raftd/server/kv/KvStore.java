@@ -519,7 +519,7 @@ public final class KvStore {
     }
 
     StoreSpace space(View view) {
-        return new StoreSpace(view.usage(), membership, hasSpaceAlarm);
+        return new StoreSpace(view.usage(), level, membership, hasSpaceAlarm);
     }
 
     /// Adds a part of a copied revision.

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether a store accepts more data. Each check returns null if it does.
-record StoreSpace(Usage usage, Membership membership, boolean hasAlarm) {
+record StoreSpace(Usage usage, int level, Membership membership, boolean hasAlarm) {
     @Nullable
     StoreRefusal check(List<StoreChange> changes) {
         long added = 0;
@@ -34,11 +34,12 @@ record StoreSpace(Usage usage, Membership membership, boolean hasAlarm) {
     /// Like [#check(long, long)], but ignores the alarm.
     @Nullable
     StoreRefusal checkLimits(long added, long onDisk) {
+        long change = added - FormatLevel.uncountedBytes(level, usage);
         long quota = membership.quotaBytes();
-        if (quota > 0 && usage.bytes() + added > quota) {
+        if (quota > 0 && usage.bytes() + change > quota) {
             return StoreRefusal.STORE_FULL;
         }
         long indexMax = membership.indexBytesMax();
-        return indexMax > 0 && usage.indexBytes() + added - onDisk > indexMax ? StoreRefusal.INDEX_FULL : null;
+        return indexMax > 0 && usage.indexBytes() + change - onDisk > indexMax ? StoreRefusal.INDEX_FULL : null;
     }
 }

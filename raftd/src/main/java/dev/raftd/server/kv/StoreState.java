@@ -52,13 +52,23 @@ public record StoreState(Position position, Usage usage, Membership membership, 
         return isAtQuota() || isIndexFull(membership.indexBytesMax());
     }
 
+    /// The size that counts towards the quota.
+    public long countedBytes() {
+        return usage.bytes() - FormatLevel.uncountedBytes(level, usage);
+    }
+
+    /// The size that counts towards the index limit.
+    public long countedIndexBytes() {
+        return countedBytes() - usage.diskBytes();
+    }
+
     public boolean isAtQuota() {
-        return isAtLimit(usage.bytes(), quotaBytes());
+        return isAtLimit(countedBytes(), quotaBytes());
     }
 
     /// @param bytesMax 0 for no limit
     public boolean isIndexFull(long bytesMax) {
-        return isAtLimit(usage.indexBytes(), bytesMax);
+        return isAtLimit(countedIndexBytes(), bytesMax);
     }
 
     /// The limit on the index that a member applies: the lowest of its own and the announced ones. 0 for no limit.

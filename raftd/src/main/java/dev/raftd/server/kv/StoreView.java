@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoreView implements AutoCloseable {
     private final View view;
     private final AuthState recentAuth;
+    private int otherUsers;
 
     /// @param recentAuth the view's users and roles, unless a change was published at the same time
     StoreView(View view, AuthState recentAuth) {
@@ -259,6 +260,21 @@ public final class StoreView implements AutoCloseable {
         view.events(fromRevision, visitor);
     }
 
+    /// See [View#eventCount].
+    public int eventCount(long fromRevision) {
+        return view.eventCount(fromRevision);
+    }
+
+    /// See [View#findEvents].
+    public @Nullable List<KeyVersion> findEvents(KeyRange keys, long fromRevision, int effortMax) {
+        return view.findEvents(keys.from(), keys.to(), fromRevision, effortMax);
+    }
+
+    /// See [View#rowBytes].
+    public long rowBytes() {
+        return view.rowBytes();
+    }
+
     /// The [KeyVersion#hash] that an event has in a store; version 0 stands for a deletion.
     public static long hashOf(KeyValue event) {
         return event.version() == 0 ? 0 : StateHash.of(event);
@@ -323,8 +339,20 @@ public final class StoreView implements AutoCloseable {
         return view;
     }
 
+    /// Keeps this view open for one more user, who must close it, too.
+    public synchronized StoreView retain() {
+        otherUsers++;
+        return this;
+    }
+
+    private synchronized boolean removeUser() {
+        return otherUsers-- <= 0;
+    }
+
     @Override
     public void close() {
-        view.close();
+        if (removeUser()) {
+            view.close();
+        }
     }
 }

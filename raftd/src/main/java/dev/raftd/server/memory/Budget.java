@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A limited amount of something: bytes, calls or downloads. A caller takes a part at once or waits for it, but never blocks. Thread-safe.
 public final class Budget {
-    private final long max;
+    private volatile long max;
     private final LongSupplier measured;
     private final AtomicLong used = new AtomicLong();
     private final LongAdder refusals = new LongAdder();
@@ -34,6 +34,11 @@ public final class Budget {
 
     public long max() {
         return max;
+    }
+
+    /// For a budget whose owner enforces the limit.
+    void resize(long newMax) {
+        max = newMax;
     }
 
     public long used() {

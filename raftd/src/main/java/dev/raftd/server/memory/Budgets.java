@@ -13,6 +13,7 @@ public final class Budgets {
 
     private final MemoryPlan plan;
     private final SpareStore spareStore;
+    private final ClientMemory clients;
     private final List<Named> all = new CopyOnWriteArrayList<>();
 
     public Budgets(MemoryPlan plan) {
@@ -20,6 +21,11 @@ public final class Budgets {
         MemoryPlan.Share spare = MemoryPlan.Share.SPARE_STORE;
         spareStore = new SpareStore(plan.bytes(spare));
         add(spare.label(), "bytes", spareStore.budget());
+        clients = new ClientMemory(this);
+    }
+
+    public ClientMemory clients() {
+        return clients;
     }
 
     public SpareStore spareStore() {

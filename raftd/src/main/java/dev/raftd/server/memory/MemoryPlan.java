@@ -27,10 +27,11 @@ public final class MemoryPlan {
     private static final long REPEATED_WRITES_BYTES = 76 * MIB;
     private static final int JOURNEY_ENTRY_BYTES = 200;
     private static final int JOURNEY_ENTRIES = 100_000;
-    private static final int CONNECTIONS_MAX = 8_192;
     private static final int CONNECTION_BYTES = 4 << 10;
-    /// A connection may buffer 64 KiB outside the heap without counting it. By default, the JVM allows as much memory there as in the heap.
-    private static final int HEAP_BYTES_PER_CONNECTION = 256 << 10;
+    private static final int CONNECTIONS_MAX = 65_536;
+    /// With the default limit, TLS connections can take half of the heap.
+    private static final int HEAP_BYTES_PER_CONNECTION = 24 << 10;
+    private static final long LENT_BYTES_MAX = 1_024 * MIB;
 
     /// A part of the heap.
     public enum Share {
@@ -48,8 +49,8 @@ public final class MemoryPlan {
         READYS,
         CONNECTIONS,
         CALLS(16, 8, 200),
-        /// Requests that have arrived but are not answered yet.
-        REQUESTS(12, 12, UNLIMITED),
+        /// Requests that are being served. More of them would only queue in the replica, where their timeout runs.
+        REQUESTS(12, 12, 48),
         /// The encoded commands of writes that are not answered yet. A waiting write keeps its request, too.
         WAITING_WRITE_BYTES(12, 12, UNLIMITED),
         UNCOMMITTED_ENTRIES(20, 14, 256),
@@ -112,7 +113,7 @@ public final class MemoryPlan {
         shares.put(Share.JOURNEYS, (long) settings.journeyEntries * JOURNEY_ENTRY_BYTES);
         shares.put(Share.RECORDING, Math.min(16 * MIB, heapBytes / 50));
         shares.put(Share.READYS, Math.min(16 * MIB, heapBytes / 100));
-        shares.put(Share.CONNECTIONS, (long) settings.connectionsMax * CONNECTION_BYTES);
+        shares.put(Share.CONNECTIONS, Math.min((long) settings.connectionsMax * CONNECTION_BYTES, Math.min(32 * MIB, heapBytes / 64)));
         shares.merge(Share.REQUESTS, (long) settings.bodyBytesMax, Math::max);
         shares.merge(Share.WAITING_WRITE_BYTES, (long) settings.bodyBytesMax, Math::max);
         if (settings.cacheBytes > 0) {
@@ -168,6 +169,15 @@ public final class MemoryPlan {
 
     public long bytes(Share share) {
         return shares.getOrDefault(share, 0L);
+    }
+
+    /// The limit of [ClientMemory]: its own shares, and what the store does not use of its three.
+    ///
+    /// @param storeBytes the use of [Share#STORE], [Share#SPARE_STORE] and [Share#REPEATED_WRITES]
+    public long clientBytes(long storeBytes) {
+        long unused = bytes(Share.STORE) + bytes(Share.SPARE_STORE) + bytes(Share.REPEATED_WRITES) - storeBytes;
+        long missing = Math.max(0, totalBytes() - heapBytes);
+        return bytes(Share.CONNECTIONS) + bytes(Share.CALLS) + bytes(Share.WATCHES) + Math.clamp(unused - missing, 0, LENT_BYTES_MAX);
     }
 
     public long totalBytes() {

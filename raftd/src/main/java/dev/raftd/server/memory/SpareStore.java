@@ -10,15 +10,12 @@ import org.slf4j.LoggerFactory;
 /// 1. A snapshot from the leader takes all of it, because the member cannot catch up otherwise.
 /// 2. One replay of the archive takes what its index needs.
 /// 3. The views of streamed responses keep compacted data in the rest.
-/// 4. A watch encodes a very large revision in what is free at that moment.
 ///
 /// Thread-safe.
 public final class SpareStore {
     private static final Logger LOG = LoggerFactory.getLogger(SpareStore.class);
     /// An archive that does not respond must not keep the member from catching up.
     private static final Duration REPLAY_END_TIMEOUT = Duration.ofSeconds(10);
-    private static final long WATCHED_BYTES_MAX = 256 << 20;
-    private static final int WATCHED_COPIES = 8;
 
     /// Ends a replay whose memory a snapshot needs.
     public static final class PreemptedException extends RuntimeException {
@@ -128,10 +125,5 @@ public final class SpareStore {
         viewBytes = bytes;
         long takenBytes = storeBytes();
         return bytes <= (takenBytes == 0 ? Math.max(budget.max(), largestViewBytes) : budget.max() - takenBytes);
-    }
-
-    /// The values that a watch may read from disk for one revision now. Encoding them takes several copies.
-    public long watchedRevisionBytes() {
-        return Math.clamp((budget.max() - budget.used()) / WATCHED_COPIES, 0, WATCHED_BYTES_MAX);
     }
 }

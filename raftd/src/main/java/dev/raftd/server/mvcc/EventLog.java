@@ -83,14 +83,16 @@ final class EventLog {
         long bytes = 0;
         long versions = 0;
         long diskBytes = 0;
+        long tombstoneBytes = 0;
         for (int position = search(compacted + 1); position < to; position++) {
             int released = chunks[position / CHUNK_SIZE].released[position % CHUNK_SIZE];
             bytes += Math.abs(released);
             versions += released > 0 ? 1 : released < 0 ? 2 : 0;
             diskBytes += Math.abs(released) > KeyVersion.INLINE_BYTES_MAX ? releasedOnDisk(get(position), released) : 0;
+            tombstoneBytes += released < 0 ? KeyVersion.size(get(position)) : 0;
         }
         return new Usage(usage.keys(), usage.versions() - versions, usage.liveBytes(), usage.oldBytes() - bytes,
-                usage.diskBytes() - diskBytes);
+                usage.diskBytes() - diskBytes, usage.tombstoneBytes() - tombstoneBytes);
     }
 
     /// The replaced version has the same key, so the size of its value follows from the released bytes.
@@ -110,6 +112,10 @@ final class EventLog {
             kept[0] = kept[0].from(first % CHUNK_SIZE);
         }
         return new EventLog(kept, first % CHUNK_SIZE, end - first / CHUNK_SIZE * CHUNK_SIZE);
+    }
+
+    int count(long fromRevision) {
+        return end - search(fromRevision);
     }
 
     void visit(long fromRevision, Visitor<byte[]> visitor) {

@@ -2,11 +2,19 @@ package dev.raftd.server.mvcc;
 
 import dev.raftd.Invariant;
 import dev.raftd.api.Bytes;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a state of [MemoryVersions]. The state is immutable, so closing a view only lets go of the files with its values.
 final class MemoryView implements View {
+    /// Collecting and sorting an event takes about as long as scanning this many.
+    private static final int EVENT_EFFORT = 16;
+    private static final Comparator<KeyVersion> BY_REVISION = Comparator.comparingLong((KeyVersion v) -> v.modRevision())
+            .thenComparingInt(KeyVersion::sub);
+
     final MemoryVersions.VersionsState state;
     private final MemoryVersions owner;
     private final ValueFiles files;
@@ -100,6 +108,36 @@ final class MemoryView implements View {
     public void events(long fromRevision, Visitor<KeyVersion> visitor) {
         requireReadable(fromRevision);
         state.events().visit(fromRevision, version -> visitor.visit(new KeyVersion(version, files)));
+    }
+
+    @Override
+    public int eventCount(long fromRevision) {
+        return state.events().count(fromRevision);
+    }
+
+    @Override
+    public @Nullable List<KeyVersion> findEvents(Bytes from, Bytes to, long fromRevision, int effortMax) {
+        requireReadable(fromRevision);
+        List<KeyVersion> found = new ArrayList<>();
+        long[] effort = {0};
+        state.keys().visit(bound(from), bound(to), fromRevision, slot -> {
+            List<byte[]> versions = VersionHistory.since(slot, fromRevision);
+            effort[0] += 1 + (long) EVENT_EFFORT * versions.size();
+            if (effort[0] <= effortMax) {
+                versions.forEach(version -> found.add(new KeyVersion(version, files)));
+            }
+            return effort[0] <= effortMax;
+        });
+        if (effort[0] > effortMax) {
+            return null;
+        }
+        found.sort(BY_REVISION);
+        return found;
+    }
+
+    @Override
+    public long rowBytes() {
+        return state.rows().bytes();
     }
 
     @Override

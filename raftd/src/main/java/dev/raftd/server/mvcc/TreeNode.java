@@ -281,12 +281,20 @@ final class TreeNode {
     ///
     /// @return whether the visitor wants to continue
     boolean visit(byte @Nullable [] from, byte @Nullable [] to, Visitor<Object> visitor) {
+        return visit(from, to, 0, visitor);
+    }
+
+    /// Skips the subtrees that have no change at or after a revision.
+    boolean visit(byte @Nullable [] from, byte @Nullable [] to, long fromRevision, Visitor<Object> visitor) {
+        if (maxModRevision < fromRevision) {
+            return true;
+        }
         int first = from == null ? 0 : position(from);
         int end = end(to);
         for (int i = first; i < end; i++) {
             boolean more = isLeaf
                     ? visitor.visit(entries[i])
-                    : child(i).visit(i == first ? from : null, i == end - 1 ? to : null, visitor);
+                    : child(i).visit(i == first ? from : null, i == end - 1 ? to : null, fromRevision, visitor);
             if (!more) {
                 return false;
             }

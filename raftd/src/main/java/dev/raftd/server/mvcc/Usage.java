@@ -7,8 +7,9 @@ package dev.raftd.server.mvcc;
 /// @param liveBytes total size of the newest version of every existing key, plus the leases
 /// @param oldBytes  size of all other versions
 /// @param diskBytes the part of both sizes that needs no memory, because large values are read from disk
-public record Usage(long keys, long versions, long liveBytes, long oldBytes, long diskBytes) {
-    static final Usage EMPTY = new Usage(0, 0, 0, 0, 0);
+/// @param tombstoneBytes the part of `oldBytes` that tombstones take
+public record Usage(long keys, long versions, long liveBytes, long oldBytes, long diskBytes, long tombstoneBytes) {
+    static final Usage EMPTY = new Usage(0, 0, 0, 0, 0, 0);
 
     public long bytes() {
         return liveBytes + oldBytes;
@@ -19,21 +20,27 @@ public record Usage(long keys, long versions, long liveBytes, long oldBytes, lon
         return bytes() - diskBytes;
     }
 
+    /// Estimates the memory of the old versions. It is exact if all values are in the heap.
+    public long oldIndexBytes() {
+        return diskBytes == 0 ? oldBytes : Math.min(oldBytes, indexBytes() / versions * (versions - keys));
+    }
+
     /// The usage after a put.
     ///
     /// @param replaced size of the version that existed before, 0 if there was none
     Usage put(byte[] version, int replaced) {
         return new Usage(keys + (replaced == 0 ? 1 : 0), versions + 1, liveBytes + KeyVersion.size(version) - replaced, oldBytes + replaced,
-                diskBytes + KeyVersion.diskBytes(KeyVersion.valueSize(version)));
+                diskBytes + KeyVersion.diskBytes(KeyVersion.valueSize(version)), tombstoneBytes);
     }
 
     /// The usage after a row grew by `change` bytes, which may be negative.
     Usage changeRow(int change) {
-        return new Usage(keys, versions, liveBytes + change, oldBytes, diskBytes);
+        return new Usage(keys, versions, liveBytes + change, oldBytes, diskBytes, tombstoneBytes);
     }
 
     /// The usage after a delete.
     Usage delete(int tombstoneSize, int replaced) {
-        return new Usage(keys - 1, versions + 1, liveBytes - replaced, oldBytes + replaced + tombstoneSize, diskBytes);
+        return new Usage(keys - 1, versions + 1, liveBytes - replaced, oldBytes + replaced + tombstoneSize, diskBytes,
+                tombstoneBytes + tombstoneSize);
     }
 }

@@ -3,6 +3,7 @@ package dev.raftd.server.mvcc;
 import dev.raftd.Invariant;
 import dev.raftd.server.mvcc.KeySizes.RangeSize;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The versions of a key that has more than one: an immutable list, oldest first.
@@ -182,6 +183,16 @@ final class VersionHistory {
 
     private static boolean isDropped(byte[] only, long revision) {
         return KeyVersion.isTombstone(only) && KeyVersion.modRevision(only) < revision;
+    }
+
+    /// The versions at or after a revision, without copying them.
+    static List<byte[]> since(Object slot, long revision) {
+        if (KeyVersion.modRevision(newest(slot)) < revision) {
+            return List.of();
+        }
+        return slot instanceof VersionHistory history
+                ? Arrays.asList(history.versions).subList(history.countUpTo(revision - 1), history.size)
+                : List.<byte[]>of((byte[]) slot);
     }
 
     /// Visits the versions that a compaction keeps.

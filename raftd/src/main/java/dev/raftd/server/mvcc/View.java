@@ -1,6 +1,7 @@
 package dev.raftd.server.mvcc;
 
 import dev.raftd.api.Bytes;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A consistent state of the store, which never changes. May be used on any thread, and must be closed.
@@ -42,6 +43,19 @@ public interface View extends AutoCloseable {
 
     /// Visits puts and tombstones of all keys in the order of their revisions, including `fromRevision`, which must not be compacted.
     void events(long fromRevision, Visitor<KeyVersion> visitor);
+
+    /// The number of versions that [#events] visits.
+    int eventCount(long fromRevision);
+
+    /// The events of one range, in the same order. Finds them by key, so the changes of other keys cost nothing.
+    ///
+    /// @param effortMax how many events a scan would visit in the time that this may take
+    /// @return null if the range has too many changes for that
+    @Nullable
+    List<KeyVersion> findEvents(Bytes from, Bytes to, long fromRevision, int effortMax);
+
+    /// The size of all rows, including those that [Usage] does not count.
+    long rowBytes();
 
     /// Visits every version that is not compacted, tombstones included: in key order, and the versions of a key from old to new.
     void versions(Bytes from, Bytes to, Visitor<KeyVersion> visitor);

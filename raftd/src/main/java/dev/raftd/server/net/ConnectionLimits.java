@@ -1,13 +1,20 @@
 package dev.raftd.server.net;
 
+import dev.raftd.api.ClientId;
 import dev.raftd.server.memory.Budget;
 import dev.raftd.server.memory.Budgets;
-import dev.raftd.server.memory.MemoryPlan;
+import dev.raftd.server.memory.ClientMemory;
+import dev.raftd.server.memory.FairQueue;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.SslHandler;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// Counts client connections, in total and per client address. Thread-safe.
@@ -16,11 +23,16 @@ import org.jspecify.annotations.Nullable;
 /// such connections are allowed, and a new one evicts the oldest.
 public final class ConnectionLimits {
     private static final int OVER_LIMIT_MAX = 64;
+    /// The heap that an idle connection takes.
+    private static final int CLEAR_TEXT_BYTES = 7 << 10;
+    private static final int TLS_BYTES = 13 << 10;
 
     private final HttpConfig.Connections limits;
     private final Budget bodyBytes;
-    private final Budget calls;
+    private final FairQueue arriving;
+    private final ClientMemory memory;
     private final Budget total;
+    private final AtomicBoolean lackedMemory = new AtomicBoolean();
     private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
     /// Connections beyond the limits, oldest first.
     private final LinkedHashSet<Runnable> overLimit = new LinkedHashSet<>();
@@ -28,18 +40,28 @@ public final class ConnectionLimits {
     public ConnectionLimits(HttpConfig.HttpLimits limits, Budgets budgets) {
         this.limits = limits.connections();
         total = budgets.count("connections", limits.connections().max());
-        bodyBytes = budgets.bytes("incomplete_requests", limits.sizes().bufferedBytesMax());
-        calls = budgets.count("calls", budgets.plan().bytes(MemoryPlan.Share.CALLS) / MemoryPlan.CALL_BYTES);
+        bodyBytes = budgets.bytes("incomplete_requests", 2L * limits.sizes().bufferedBytesMax());
+        Budget invited = budgets.bytes("arriving_requests", Math.max(1, bodyBytes.max() / 4));
+        arriving = new FairQueue(invited, invited.max(), limits.times().client().queueTimeout(), System::nanoTime);
+        memory = budgets.clients();
     }
 
-    /// The bytes of incomplete requests.
+    /// The bytes of requests that are incomplete, or wait for their start.
     public Budget bodyBytes() {
         return bodyBytes;
     }
 
-    /// The number of concurrent gRPC calls.
-    public Budget calls() {
-        return calls;
+    /// Decides which incomplete requests may send their remaining bytes.
+    public FairQueue arriving() {
+        return arriving;
+    }
+
+    public ClientMemory memory() {
+        return memory;
+    }
+
+    public long count() {
+        return total.used();
     }
 
     /// A counted connection.
@@ -49,10 +71,24 @@ public final class ConnectionLimits {
     public record ConnectionSlot(@Nullable String limitError, Runnable release) {}
 
     /// @param evict closes the connection to make room for a newer one
-    public ConnectionSlot enter(Runnable evict, InetAddress address) {
+    public ConnectionSlot enter(Runnable evict, Channel channel, ClientId client, long connection) {
+        // a Unix domain socket has no IP address
+        InetAddress address = channel.remoteAddress() instanceof InetSocketAddress remote
+                ? remote.getAddress()
+                : InetAddress.getLoopbackAddress();
         String limitError = tryCount(address);
         if (limitError == null) {
-            return new ConnectionSlot(null, () -> leave(address));
+            int bytes = channel.pipeline().get(SslHandler.class) == null ? CLEAR_TEXT_BYTES : TLS_BYTES;
+            ClientMemory.Holding holding = memory.tryHoldConnection(client, connection, bytes, () -> closeAtOnce(channel));
+            if (holding != null) {
+                return new ConnectionSlot(null, () -> {
+                    holding.release();
+                    leave(address);
+                });
+            }
+            leave(address);
+            lackedMemory.set(true);
+            limitError = memory.refusal();
         }
         Runnable evicted = null;
         synchronized (overLimit) {
@@ -71,6 +107,14 @@ public final class ConnectionLimits {
         });
     }
 
+    /// Bypasses the handlers, which would wait for open streams.
+    private static void closeAtOnce(Channel channel) {
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        if (first != null) {
+            var _ = first.close();
+        }
+    }
+
     /// Counts a new connection, or returns the error message if it exceeds a limit.
     private @Nullable String tryCount(InetAddress address) {
         if (!total.tryAcquire(1)) {
@@ -85,6 +129,9 @@ public final class ConnectionLimits {
 
     /// The error that new connections receive now, from at least one address; empty if there is room for them.
     public Optional<String> reachedLimit() {
+        if (lackedMemory.getAndSet(false)) {
+            return Optional.of(memory.refusal());
+        }
         return total.used() >= limits.max()
                 ? Optional.of(totalLimitError())
                 : perAddress.entrySet().stream().filter(e -> e.getValue() >= limits.perAddressMax()).findAny()

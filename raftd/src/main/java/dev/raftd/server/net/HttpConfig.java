@@ -50,7 +50,7 @@ public record HttpConfig(long id, String listenHost, Set<String> hosts, Set<Stri
     ///
     /// @param max           in total
     /// @param perAddressMax from one client address
-    public record Connections(int max, int perAddressMax) {
+    public record Connections(int max, int perAddressMax, Keepalive keepalive) {
         public static final Connections DEFAULT = new Connections(8_192, 4_096);
         private static final int RESERVED_FILES = 512;
 
@@ -58,10 +58,32 @@ public record HttpConfig(long id, String listenHost, Set<String> hosts, Set<Stri
             requirePositive(max, perAddressMax);
         }
 
+        public Connections(int max, int perAddressMax) {
+            this(max, perAddressMax, Keepalive.DEFAULT);
+        }
+
+        /// One address leaves an eighth of a large limit to the others.
+        public static int defaultPerAddress(int max) {
+            return Math.max(DEFAULT.perAddressMax, max - max / 8);
+        }
+
         /// Lowers the total to fit the process's open file limit. Reserves some file descriptors for the log, snapshots and peers.
         public Connections within(long openFilesMax) {
             long available = Math.max(openFilesMax - RESERVED_FILES, openFilesMax / 2);
-            return available < max ? new Connections((int) available, perAddressMax) : this;
+            int total = (int) Math.min(available, max);
+            return new Connections(total, perAddressMax == defaultPerAddress(max) ? defaultPerAddress(total) : perAddressMax, keepalive);
+        }
+    }
+
+    /// The pings on HTTP/2 connections. As in etcd, there are none if either duration is zero.
+    ///
+    /// @param interval a client that has been silent for this long receives a ping
+    /// @param timeout  for its answer
+    public record Keepalive(Duration interval, Duration timeout) {
+        public static final Keepalive DEFAULT = new Keepalive(Duration.ofHours(2), Duration.ofSeconds(20));
+
+        public boolean isEnabled() {
+            return interval.isPositive() && timeout.isPositive();
         }
     }
 
@@ -81,7 +103,7 @@ public record HttpConfig(long id, String listenHost, Set<String> hosts, Set<Stri
     /// @param bodyBytesMax     a request's body
     /// @param rangeBytesMax    the keys and values of one page; a page always has at least one key
     /// @param bufferedBytesMax all large responses that clients have not read yet (one is always allowed);
-    ///                         also the limit for incomplete request bodies
+    ///                         incomplete and waiting requests may take twice as much
     public record RequestSizes(HeadSizes head, int bodyBytesMax, int rangeBytesMax, int bufferedBytesMax) {
         public static final RequestSizes DEFAULT = new RequestSizes(new HeadSizes(16 << 10, 32 << 10, 8 << 10), 3 << 19, 4 << 20,
                 64 << 20);
@@ -104,6 +126,11 @@ public record HttpConfig(long id, String listenHost, Set<String> hosts, Set<Stri
     public record ClientTimeouts(int headMillis, int bodyMillis, int responseMillis, int idleMillis) {
         public ClientTimeouts {
             requirePositive(headMillis, bodyMillis, responseMillis, idleMillis);
+        }
+
+        /// A request waits for the member's memory as long as the member would wait for its body.
+        public Duration queueTimeout() {
+            return Duration.ofMillis(bodyMillis);
         }
     }
 

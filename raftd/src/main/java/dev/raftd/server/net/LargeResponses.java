@@ -9,26 +9,34 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the memory of responses that clients have not read yet, across all connections. Thread-safe.
 public final class LargeResponses {
-    /// Smaller responses are not counted, because the connection limit already bounds their memory.
+    /// Smaller responses are built in one piece while there is room.
     public static final int LARGE_BYTES = 64 << 10;
     /// A connection that holds memory and reads too little for this long is closed if other clients need the memory.
     public static final int STALL_MILLIS = 2_000;
+    /// Freed memory resumes this many connections, and this many waiters of each. Thousands would only find it taken again.
+    static final int RESUMED_MAX = 2;
+    private static final int RESUMED_PER_TICK_MAX = 256;
     /// While memory is low, watches can borrow from a reserve of 1/8 of the limit.
     private static final int RESERVE_DIVISOR = 8;
+    /// What all connections together may buffer without counting it.
+    private static final long ALL_UNSHARED_BYTES = 64 << 20;
+    private static final int UNSHARED_BYTES_MIN = 2 << 10;
 
     private final Budget bytes;
     private final long bytesMax;
     private final Budget reserveBytes;
     /// Whether a connection has returned memory to the reserve since the last tick.
     private final AtomicBoolean repaid = new AtomicBoolean();
+    private volatile int unsharedBytes = LARGE_BYTES;
     /// The connections that have reserved memory.
     private final Set<UnreadResponses> holders = ConcurrentHashMap.newKeySet();
-    /// Resumes the connections whose watches wait for memory, oldest first.
-    private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+    /// Resumes the connections whose watches wait for memory, oldest first. Each takes the number of its waiters to resume.
+    private final Queue<IntConsumer> waiting = new ConcurrentLinkedQueue<>();
 
     public LargeResponses(Budgets budgets, int bytesMax) {
         this.bytesMax = bytesMax;
@@ -64,13 +72,27 @@ public final class LargeResponses {
     public void tick() {
         if (!waiting.isEmpty()) {
             evictDownTo(bytesMax / 2, null);
-            resumeWaiting();
         }
-        if (repaid.getAndSet(false)) {
+        // a waiter that was resumed may have ended without taking memory, and then resumes no other
+        if (repaid.getAndSet(false) || !isMemoryLow()) {
             for (int left = waiting.size(); left > 0; left--) {
-                resumeOldest();
+                resumeOldest(RESUMED_PER_TICK_MAX);
             }
         }
+    }
+
+    public void divideAmong(long connections) {
+        unsharedBytes = Math.clamp(ALL_UNSHARED_BYTES / Math.max(1, connections), UNSHARED_BYTES_MIN, LARGE_BYTES);
+    }
+
+    /// What one connection may buffer without counting it.
+    int unsharedBytes() {
+        return unsharedBytes;
+    }
+
+    /// Whether less than a quarter of the memory is free.
+    boolean isAlmostFull() {
+        return bytes.used() > bytesMax / 4 * 3;
     }
 
     /// Takes memory from the reserve. One connection can take at most half of it.
@@ -88,23 +110,27 @@ public final class LargeResponses {
     }
 
     /// Runs a task once, when memory is no longer low or the reserve has been repaid.
-    void whenFree(Runnable task) {
+    void whenFree(IntConsumer task) {
         bytes.refused();
         waiting.add(task);
         resumeWaiting();
     }
 
+    void requeue(IntConsumer task) {
+        waiting.add(task);
+    }
+
     /// Runs other connections' tasks, so the caller must not hold a lock.
     void resumeWaiting() {
-        while (!waiting.isEmpty() && !isMemoryLow()) {
-            resumeOldest();
+        for (int i = 0; i < RESUMED_MAX && !waiting.isEmpty() && !isMemoryLow(); i++) {
+            resumeOldest(RESUMED_MAX);
         }
     }
 
-    private void resumeOldest() {
-        Runnable task = waiting.poll();
+    private void resumeOldest(int countMax) {
+        IntConsumer task = waiting.poll();
         if (task != null) {
-            task.run();
+            task.accept(countMax);
         }
     }
 

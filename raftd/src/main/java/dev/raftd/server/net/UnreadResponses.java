@@ -6,12 +6,13 @@ import java.util.Set;
 
 /// Counts the response bytes that the client of one connection has not read yet. Thread-safe.
 ///
-/// The first [#UNSHARED_BYTES] count only for this connection. Bytes beyond that also count towards the limit of [LargeResponses], which
+/// The first [LargeResponses#unsharedBytes] count only for this connection. Bytes beyond that also count towards the limit of [LargeResponses], which
 /// all connections share. Watch events and streamed responses can wait, so they pause at half of that limit and leave the rest to the others.
 /// A connection that holds no shared memory can then still borrow from a small reserve, so that slow clients do not stop its watches.
 public final class UnreadResponses {
-    private static final int UNSHARED_BYTES = LargeResponses.LARGE_BYTES;
-    private static final int BLOCK_BYTES = 64 << 10;
+    /// A response of this size takes less memory than waiting would.
+    private static final int TINY_BYTES = 1 << 10;
+    private static final int MODEST_BYTES = 256 << 10;
 
     private final LargeResponses allConnections;
     private final Runnable close;
@@ -30,6 +31,16 @@ public final class UnreadResponses {
     public UnreadResponses(LargeResponses allConnections, Runnable close) {
         this.allConnections = allConnections;
         this.close = close;
+    }
+
+    /// Whether a response may be built in one piece now. If not, it should be a [StreamedResponse], which waits for memory.
+    public boolean hasRoom(long size) {
+        if (size <= TINY_BYTES || !allConnections.isMemoryLow()) {
+            return true;
+        }
+        synchronized (this) {
+            return shortfall(size) <= 0 || (sharedBytes < MODEST_BYTES && !allConnections.isAlmostFull());
+        }
     }
 
     /// @return whether there was room for a response
@@ -72,12 +83,12 @@ public final class UnreadResponses {
             }
             waitsForOthers = true;
         }
-        allConnections.whenFree(() -> resumeWaiting(true));
+        allConnections.whenFree(this::resumeByOthers);
         return false;
     }
 
     private long shortfall(long size) {
-        return bytes + size - UNSHARED_BYTES - sharedBytes;
+        return bytes + size - allConnections.unsharedBytes() - sharedBytes;
     }
 
     private synchronized boolean count(long size) {
@@ -106,32 +117,43 @@ public final class UnreadResponses {
         boolean resumesOwn;
         synchronized (this) {
             bytes -= size;
-            long needed = roundUpToBlocks(Math.max(0, bytes - UNSHARED_BYTES));
+            long needed = roundUpToBlocks(Math.max(0, bytes - allConnections.unsharedBytes()));
             // release only when several blocks are free, because the next response may need one again
-            if (sharedBytes > 0 && (sharedBytes - needed > BLOCK_BYTES || needed == 0)) {
+            if (sharedBytes > 0 && (sharedBytes - needed > allConnections.unsharedBytes() || needed == 0)) {
                 resize(needed);
             }
             resumesOwn = bytes == 0 && !waiting.isEmpty();
         }
         allConnections.resumeWaiting();
         if (resumesOwn) {
-            resumeWaiting(false);
+            resumeWaiting(false, LargeResponses.RESUMED_MAX);
         }
     }
 
+    private void resumeByOthers(int countMax) {
+        resumeWaiting(true, countMax);
+    }
+
     /// @param byOthers whether [#allConnections] has removed this connection from its queue
-    private void resumeWaiting(boolean byOthers) {
+    private void resumeWaiting(boolean byOthers, int countMax) {
         List<Runnable> tasks;
+        boolean hasMore;
         synchronized (this) {
             waitsForOthers &= !byOthers;
-            tasks = List.copyOf(waiting);
-            waiting.clear();
+            tasks = waiting.stream().limit(countMax).toList();
+            tasks.forEach(waiting::remove);
+            hasMore = !waiting.isEmpty() && !waitsForOthers;
+            waitsForOthers |= hasMore;
+        }
+        if (hasMore) {
+            allConnections.requeue(this::resumeByOthers);
         }
         tasks.forEach(Runnable::run);
     }
 
-    private static long roundUpToBlocks(long size) {
-        return (size + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
+    private long roundUpToBlocks(long size) {
+        int blockBytes = allConnections.unsharedBytes();
+        return Math.ceilDiv(size, blockBytes) * blockBytes;
     }
 
     long sharedBytes() {

@@ -1,6 +1,7 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.api.Alarm;
+import dev.raftd.api.EarlyCompaction;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.FormatLevel;
@@ -9,10 +10,14 @@ import dev.raftd.server.kv.StoreAlarm;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.reply.Failure;
+import dev.raftd.tracker.ProgressState;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Proposes the commands that keep the store up to date, and reports a store that rejects writes. Confined to the raft loop.
 final class StoreUpkeep {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreUpkeep.class);
     /// Number of old versions that a compaction drops per tick. It drops the old versions of a key together, so it may exceed this.
     private static final int COMPACTED_PER_TICK = 1_000;
 
@@ -50,9 +55,20 @@ final class StoreUpkeep {
     void ticked(long now) {
         StoreState store = processor.view().store();
         compaction.ticked(now, store.revision());
+        try (StoreView view = processor.view().reader().get()) {
+            compaction.observe(AutoCompaction.ApiServer.of(view), sendsSnapshot());
+        }
         applier.continueCompaction(COMPACTED_PER_TICK);
         compactIfDue();
         reportAlarms(store);
+    }
+
+    private boolean sendsSnapshot() {
+        boolean[] sends = {false};
+        if (processor.view().leads()) {
+            parts.raft().withProgress((_, progress) -> sends[0] |= progress.state() == ProgressState.SNAPSHOT);
+        }
+        return sends[0];
     }
 
     /// Call it after entries were applied, and before their clients get an answer.
@@ -82,7 +98,7 @@ final class StoreUpkeep {
                     (hasSpace ? "less than half of the quota is used, so" : "delete keys and compact, or raise the quota; then")
                             + " clear the alarm: raftctl alarm disarm"));
         } else if (store.isIndexFull(indexBytesMax(store))) {
-            parts.instruments().alarms().raise(new Alarm(STORE_FULL, "the index of the store has " + store.usage().indexBytes()
+            parts.instruments().alarms().raise(new Alarm(STORE_FULL, "the index of the store has " + store.countedIndexBytes()
                     + " bytes, which is too close to its limit in the heap of " + indexBytesMax(store) + ", so puts are rejected",
                     KeyWriteReply.INDEX_FULL_NEXT));
         } else if (!config.history().raisesAlarm(store) && store.isAtQuota()) {
@@ -119,11 +135,24 @@ final class StoreUpkeep {
             return;
         }
         compaction.leads(applier.term(), processor.view().store());
-        long revision = compaction.due(processor.view().store());
-        if (revision > 0) {
+        AutoCompaction.Due due = compaction.due(processor.view().store());
+        if (due.early() != null && levelObstacle(FormatLevel.FREE_TOMBSTONES) == null && freesTombstones(processor.view().store())) {
+            // a store that was restored or filled within one tick may have room at the new level
+            announce();
+        } else if (due.revision() > 0) {
             compacting = true;
-            processor.propose(new Command.Compact(revision), answer -> compacting = false);
+            processor.propose(new Command.Compact(due.revision()), answer -> {
+                compacting = false;
+                if (due.early() != null && processor.view().store().position().compacted() >= due.revision()) {
+                    report(due.early());
+                }
+            });
         }
+    }
+
+    private void report(EarlyCompaction early) {
+        LOG.warn("{}; {}", early.sentence(), early.next());
+        parts.instruments().counters().earlyCompaction.set(early);
     }
 
     /// Why this member may not propose at a level above [FormatLevel#AUTOMATIC_MAX] now; null if it may.
@@ -141,6 +170,12 @@ final class StoreUpkeep {
                 : processor.levels().obstacle(level, store, processor::isActive);
     }
 
+    /// The level rises before the deletion, because the puts that follow it in the log are already checked by it.
+    private boolean freesTombstones(StoreState store) {
+        return store.level() < FormatLevel.FREE_TOMBSTONES && !store.isCopy() && compaction.needsFreeTombstones(store)
+                && processor.levels().agreed(store, processor::isActive) >= FormatLevel.FREE_TOMBSTONES;
+    }
+
     /// Announces this member's name, client URLs and storage limits, unless the store already contains them. A leader also announces itself
     /// to raise the format level, because any command at the new level does that.
     void announce() {
@@ -153,6 +188,9 @@ final class StoreUpkeep {
         int level = mayRaise && current < FormatLevel.AUTOMATIC_MAX
                 ? Math.min(processor.levels().agreed(processor.view().store(), processor::isActive), FormatLevel.AUTOMATIC_MAX)
                 : current;
+        if (mayRaise && freesTombstones(processor.view().store())) {
+            level = FormatLevel.FREE_TOMBSTONES;
+        }
         String urls = config.clientUrls();
         MemberInfo me = processor.view().store().members().get(self);
         long quota = config.history().quotaBytes();

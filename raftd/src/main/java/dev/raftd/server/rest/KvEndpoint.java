@@ -134,7 +134,7 @@ final class KvEndpoint {
 
     /// Copies a body from a view, and closes the view. A large body is copied only once there is memory for it.
     static void respond(KeyView store, String mediaType, long sizeBytes, Exchange exchange, Supplier<byte[]> body) {
-        if (sizeBytes < LargeResponses.LARGE_BYTES) {
+        if (sizeBytes < LargeResponses.LARGE_BYTES && exchange.unread().hasRoom(sizeBytes)) {
             try (store) {
                 exchange.ok(mediaType, body.get());
             }

@@ -16,8 +16,10 @@ import dev.raftd.server.http.Query;
 import dev.raftd.server.http.StreamOutput;
 import dev.raftd.server.http.Streaming;
 import dev.raftd.server.kv.KeyRange;
+import dev.raftd.server.net.StreamedResponse;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
+import dev.raftd.server.watch.LargeRevision;
 import dev.raftd.server.watch.Watch;
 import dev.raftd.server.watch.WatchEvent;
 import dev.raftd.server.watch.WatchReceiver;
@@ -37,6 +39,7 @@ final class WatchEndpoint {
     private static final String NO_DELETE = "nodelete";
 
     private final ObjectWriter frames = JsonBodies.writer(WatchFrame.class);
+    private final ObjectWriter changeWriter = JsonBodies.writer(KeyChange.class);
     private final Gate gate;
     private final WatchGate watches;
     private final long progressNanos;
@@ -117,6 +120,22 @@ final class WatchEndpoint {
         return (asSse ? id + "data: " + json + "\n\n" : json + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
+    /// Writes the same frame as [#encode], while the client takes it.
+    private void write(LargeRevision large, boolean asSse, StreamedResponse out) {
+        String head = asSse ? "id: " + large.revision() + "\ndata: " : "";
+        out.pace();
+        out.write((head + "{\"revision\":" + large.revision() + ",\"changes\":[").getBytes(StandardCharsets.UTF_8));
+        long headBytes = out.sizeBytes();
+        large.forEach(event -> {
+            out.pace();
+            if (out.sizeBytes() > headBytes) {
+                out.write(',');
+            }
+            out.write(JsonBodies.bytes(changeWriter, TxnEndpoint.change(event.version(), event.previous())));
+        });
+        out.write((asSse ? "]}\n\n" : "]}\n").getBytes(StandardCharsets.UTF_8));
+    }
+
     /// One client. Changes that it has not received yet are not buffered; they are read from the store later.
     private final class WatchClient implements Streaming, WatchReceiver {
         private final StreamOutput out;
@@ -161,7 +180,9 @@ final class WatchEndpoint {
         private void send(byte[] line, boolean isLast, long reservedBytes) {
             pendingBytes.addAndGet(line.length);
             out.later(() -> {
-                if (closed) {
+                // only a progress report can arrive during a large revision, and the next one replaces it
+                if (closed || out.isInPart()) {
+                    unreceivedBytes += line.length;
                     out.releaseWhenWritten(reservedBytes);
                     return;
                 }
@@ -205,6 +226,19 @@ final class WatchEndpoint {
         public void changed(long revision, List<WatchEvent> changed) {
             EncodedFrame frame = encoded(revision, changed);
             send(useSse ? frame.serverSentEvent : frame.jsonLine, false, WatchEvent.sizeBytes(changed));
+        }
+
+        @Override
+        public boolean changed(LargeRevision large) {
+            // the watch waits until this revision is sent
+            pendingBytes.addAndGet(PENDING_BYTES_MAX);
+            out.later(() -> out.write(watches.body(large, response -> write(large, useSse, response)), _ -> {
+                unreceivedBytes += PENDING_BYTES_MAX;
+                if (out.isWritable()) {
+                    writable();
+                }
+            }));
+            return true;
         }
 
         @Override

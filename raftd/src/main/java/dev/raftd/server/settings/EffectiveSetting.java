@@ -6,6 +6,7 @@ import dev.raftd.server.process.UsageException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -42,12 +43,15 @@ public record EffectiveSetting(String name, @Nullable String value, String sourc
     private static Map<Setting<?>, String> derivedDefaults(MemberConfig config) {
         StorageConfig.RetentionConfig history = config.storage().history();
         StorageConfig.StoreSize size = config.storage().size();
-        return Map.of(NAME, config.name(), CLUSTER_TOKEN, config.cluster().token(), DATA_DIR, config.storage().dataDir().toString(),
-                LISTEN_PEER, config.listeners().peers().getFirst().url(),
-                ADVERTISE_CLIENT, config.listeners().advertised().getFirst().url(),
-                REQUEST_TIMEOUT, text(config.timing().requestTimeout()), AUTO_COMPACTION_RETENTION, text(history.time()),
-                QUOTA, (size.quotaBytes() >> 20) + "MiB", INDEX_LIMIT, (size.indexBytesMax() >> 20) + "MiB",
-                MAX_CONNECTIONS, Integer.toString(config.limits().connections().max()));
+        Map<Setting<?>, String> all = new HashMap<>(
+                Map.of(NAME, config.name(), CLUSTER_TOKEN, config.cluster().token(), DATA_DIR, config.storage().dataDir().toString(),
+                        LISTEN_PEER, config.listeners().peers().getFirst().url(),
+                        ADVERTISE_CLIENT, config.listeners().advertised().getFirst().url(),
+                        REQUEST_TIMEOUT, text(config.timing().requestTimeout()), AUTO_COMPACTION_RETENTION, text(history.time()),
+                        QUOTA, (size.quotaBytes() >> 20) + "MiB", INDEX_LIMIT, (size.indexBytesMax() >> 20) + "MiB",
+                        MAX_CONNECTIONS, Integer.toString(config.limits().connections().max())));
+        all.put(MAX_CONNECTIONS_PER_ADDRESS, Integer.toString(config.limits().connections().perAddressMax()));
+        return all;
     }
 
     private static String text(Duration time) {

@@ -43,7 +43,7 @@ final class EtcdFlags implements Dialect.Syntax {
             "discovery-keepalive-timeout", "discovery-key", "discovery-password", "discovery-proxy", "discovery-request-timeout",
             "discovery-srv-name", "discovery-token", "discovery-user", "distributed-tracing-address", "distributed-tracing-instance-id",
             "distributed-tracing-sampling-rate", "distributed-tracing-service-name", "downgrade-check-time", "enable-v2v3", "feature-gates",
-            "grpc-keepalive-interval", "grpc-keepalive-min-time", "grpc-keepalive-timeout", "log-output", "log-package-levels",
+            "grpc-keepalive-min-time", "log-output", "log-package-levels",
             "logger", "max-wals", "metrics", "proxy-dial-timeout", "proxy-failure-wait", "proxy-read-timeout",
             "proxy-refresh-interval",
             "proxy-write-timeout", "raft-read-timeout", "raft-write-timeout", "warning-apply-duration");

@@ -69,7 +69,9 @@ public record MemberConfig(ClusterConfig cluster, ListenerConfig listeners, Timi
                 progress = PROGRESS_MIN;
             }
             int connections = sources.get(MAX_CONNECTIONS, MemoryPlan.defaultConnectionsMax(MemoryPlan.processHeapBytes()));
-            return new ClientLimits(new HttpConfig.Connections(connections, sources.get(MAX_CONNECTIONS_PER_ADDRESS)),
+            int perAddress = sources.get(MAX_CONNECTIONS_PER_ADDRESS, HttpConfig.Connections.defaultPerAddress(connections));
+            var keepalive = new HttpConfig.Keepalive(sources.get(GRPC_KEEPALIVE_INTERVAL), sources.get(GRPC_KEEPALIVE_TIMEOUT));
+            return new ClientLimits(new HttpConfig.Connections(connections, perAddress, keepalive),
                     Math.min(sources.get(MAX_CONCURRENT_STREAMS), Integer.MAX_VALUE),
                     new RequestLimits((int) Math.min(requestBytes, REQUEST_BYTES_MAX), sources.get(MAX_TXN_OPS)),
                     new EtcdServices.Limits(sources.get(MAX_LEARNERS), progress, sources.get(STRICT_RECONFIG_CHECK)));

@@ -173,13 +173,17 @@ public final class SettingTable {
     // Limits.
     static final Setting<Integer> MAX_CONNECTIONS = add("max-connections", INT,
             "Maximum number of client connections. Connections beyond it can only request health, metrics, status, members and "
-                    + "evidence for 'raftctl why' (default: one for each 256 KiB of heap, at most 8192)")
+                    + "evidence for 'raftctl why' (default: one for each 24 KiB of heap, at most 65536)")
             .from("1");
     static final Setting<Integer> MAX_CONNECTIONS_PER_ADDRESS = add("max-connections-per-address", INT,
-            "Maximum number of client connections from one IP address").byDefault("4096").from("1");
+            "Maximum number of client connections from one IP address (default: 7/8 of --max-connections, at least 4096)").from("1");
     static final Setting<Long> MAX_CONCURRENT_STREAMS = add("max-concurrent-streams", LONG,
-            "Maximum number of concurrent gRPC calls on one connection")
+            "Maximum number of concurrent gRPC calls on one connection. The default grows with the connection's watch and lease streams")
             .byDefault("" + HttpConfig.STREAMS_DEFAULT).from("1").upTo("4294967295").with(ZERO_IS_DEFAULT);
+    static final Setting<Duration> GRPC_KEEPALIVE_INTERVAL = add("grpc-keepalive-interval", TIME_OR_ZERO,
+            "Ping a gRPC client that has been silent for this long; 0s to disable").byDefault("2h");
+    static final Setting<Duration> GRPC_KEEPALIVE_TIMEOUT = add("grpc-keepalive-timeout", TIME_OR_ZERO,
+            "Close the connection if that ping is not answered within this time; 0s to disable").byDefault("20s");
     static final Setting<Long> MAX_REQUEST_BYTES = add("max-request-bytes", LONG, "Maximum size of a request in bytes, up to 15 MiB")
             .byDefault("1572864").from("1");
     static final Setting<Integer> MAX_TXN_OPS = add("max-txn-ops", INT, "Maximum number of operations in a transaction").byDefault("128");

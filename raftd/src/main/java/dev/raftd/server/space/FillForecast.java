@@ -102,10 +102,7 @@ final class FillForecast {
 
     /// An estimate if some values are on disk. Members always compact old versions before they fill the index.
     private static long liveIndexBytes(Usage usage) {
-        return usage.diskBytes() == 0
-                ? usage.liveBytes()
-                : usage.indexBytes()
-                        - Math.min(usage.oldBytes(), usage.indexBytes() / usage.versions() * (usage.versions() - usage.keys()));
+        return usage.indexBytes() - usage.oldIndexBytes();
     }
 
     /// Bytes per millisecond; 0 unless the size grew throughout the period.

@@ -3,6 +3,7 @@ package dev.raftd.server.space;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.Capacity;
+import dev.raftd.api.EarlyCompaction;
 import dev.raftd.api.KeyPrefixes;
 import dev.raftd.api.SpaceResponse;
 import dev.raftd.api.SpaceResponse.SpaceNode;
@@ -31,6 +32,7 @@ public final class SpaceTracker {
     private static final int REPORT_MEASURED_MAX = 10_000;
     private static final long PROFILE_MILLIS = 10_000;
     private static final int PREFIXES_MAX = 3;
+    private static final long COMPACTION_REPORT_MILLIS = 600_000;
 
     /// The member's state at the time of a sample.
     ///
@@ -47,6 +49,8 @@ public final class SpaceTracker {
     private volatile Timeline<SizeProfile> profiles = new Timeline<>(2);
     private volatile long sampledMillis;
     private volatile @Nullable SpaceTrend trend;
+    private long compactedMillis;
+    private volatile @Nullable EarlyCompaction earlyCompaction;
 
     public SpaceTracker(long member) {
         this.member = member;
@@ -55,6 +59,19 @@ public final class SpaceTracker {
     /// As of the last sample; null before the first one. Does not block.
     public @Nullable SpaceTrend trend() {
         return trend;
+    }
+
+    /// The newest one of the last ten minutes; null if there is none.
+    public @Nullable EarlyCompaction earlyCompaction() {
+        return earlyCompaction;
+    }
+
+    /// @param newest null if there was none since the last call
+    public void sampleCompaction(long nowMillis, @Nullable EarlyCompaction newest) {
+        if (newest != null || nowMillis - compactedMillis >= COMPACTION_REPORT_MILLIS) {
+            earlyCompaction = newest;
+            compactedMillis = nowMillis;
+        }
     }
 
     /// Must be called about once a second.

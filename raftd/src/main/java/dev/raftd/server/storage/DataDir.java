@@ -46,7 +46,7 @@ public final class DataDir implements AutoCloseable {
     /// The version of a new directory, which every release opens.
     private static final int VERSION_MIN = 1;
     /// The newest version; see [#raiseVersion].
-    private static final int VERSION = 6;
+    private static final int VERSION = 7;
     private static final int IDENTITY_BYTES_MAX = 4096;
     private static final Pattern IDENTITY_TEXT = Pattern
             .compile("(raftd data directory, format (\\d{1,9})\n(?:.*\n)*?)checksum ([0-9a-f]{8})\n");

@@ -29,6 +29,7 @@ record SpaceSampler(Replica replica, SpaceTracker tracker, boolean raisesAlarm) 
         if (tracker.trend() == null && !(replica.recovered().isDone() && replica.isReady())) {
             return;
         }
+        tracker.sampleCompaction(System.nanoTime() / 1_000_000, replica.instruments().counters().earlyCompaction.getAndSet(null));
         Observation seen = replica.observe();
         Alarm full = replica.instruments().alarms().list().stream().filter(alarm -> alarm.code().equals(ErrorCode.STORE_FULL.toString()))
                 .findFirst().orElse(null);

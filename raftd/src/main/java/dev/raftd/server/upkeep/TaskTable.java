@@ -81,6 +81,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
         AtomicBoolean isCopying = new AtomicBoolean();
         ports.clients.onTick(() -> {
             member.etcd.tick();
+            member.gate.resizeClientMemory();
             if (member.copy.hasSource() && !isCopying.getAndSet(true)) {
                 tasks.wake(STARTING_COPY);
             }
@@ -207,7 +208,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
     }
 
     private long indexBytes() {
-        return member.replica.view().store().usage().indexBytes();
+        return member.replica.view().store().countedIndexBytes();
     }
 
     private void reportStatus() {

@@ -13,20 +13,12 @@ public record WatchEvent(KeyVersion version, @Nullable KeyVersion previous) {
     public static long sizeBytes(List<WatchEvent> events) {
         long bytes = 0;
         for (WatchEvent event : events) {
-            bytes += event.version.size() + (event.previous == null ? 0 : event.previous.size());
+            bytes += event.sizeBytes();
         }
         return bytes;
     }
 
-    /// The size of the values on disk in the events of the last revision. A batch ends with a large revision, so no other one can be large.
-    static long diskBytesOfLastRevision(List<WatchEvent> events) {
-        long bytes = 0;
-        for (WatchEvent event : events.reversed()) {
-            if (event.version.modRevision() != events.getLast().version.modRevision()) {
-                break;
-            }
-            bytes += (long) event.version.diskBytes() + (event.previous == null ? 0 : event.previous.diskBytes());
-        }
-        return bytes;
+    int sizeBytes() {
+        return version.size() + (previous == null ? 0 : previous.size());
     }
 }

@@ -1,5 +1,7 @@
 package dev.raftd.server.watch;
 
+import dev.raftd.server.kv.StoreView;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Receives the changes of one watch. Called by one thread at a time. Must not block.
@@ -14,6 +16,22 @@ public interface WatchReceiver {
     /// @param revision all changes up to this revision have now been reported
     void changed(long revision, List<WatchEvent> events);
 
+    /// Takes the place of [#reserve] and [#changed(long, List)] for a revision above [Watches#MESSAGE_BYTES_MAX], and must close its
+    /// view. The default suits a receiver that does not copy the events.
+    ///
+    /// @return like [#reserve]
+    default boolean changed(LargeRevision large) {
+        try (StoreView _ = large.view()) {
+            List<WatchEvent> events = new ArrayList<>();
+            large.forEach(events::add);
+            boolean isReserved = reserve(events);
+            if (isReserved) {
+                changed(large.revision(), events);
+            }
+            return isReserved;
+        }
+    }
+
     /// The watch has ended because changes were compacted before it could report them.
     ///
     /// @param compacted the oldest revision that can still be read
@@ -22,8 +40,7 @@ public interface WatchReceiver {
     /// Whether the receiver accepts more changes now. If not, it must call [Watch#resume] when it does.
     boolean isReady();
 
-    /// A batch of the initial history ends with the revision in which it reaches this size. If [#reserve] fails, a batch of the default
-    /// size is tried next.
+    /// The size of a batch of the initial history. If [#reserve] fails, a batch of the default size is tried next.
     default int historyBatchBytes() {
         return Watches.BATCH_BYTES;
     }

@@ -1,6 +1,9 @@
 package dev.raftd.server.watch;
 
 import dev.raftd.server.kv.KeyRange;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.mvcc.KeyVersion;
+import org.jspecify.annotations.Nullable;
 
 /// What to watch.
 ///
@@ -16,5 +19,18 @@ public record WatchRequest(KeyRange keys, long fromRevision, boolean previous, b
     /// Puts and deletes, without previous values.
     public WatchRequest(KeyRange keys, long fromRevision) {
         this(keys, fromRevision, false, true, true);
+    }
+
+    /// The event for a change of a watched key; null if the filters exclude it.
+    @Nullable
+    WatchEvent event(StoreView view, KeyVersion version) {
+        if (!(version.isTombstone() ? deletes : puts)) {
+            return null;
+        }
+        long before = version.modRevision() - 1;
+        // if a key was deleted and put again in one revision, the event of the deletion contains the previous version
+        boolean created = !version.isTombstone() && version.createRevision() == version.modRevision();
+        boolean readable = previous && !created && before >= view.compactedRevision() && before > 0;
+        return new WatchEvent(version, readable ? view.version(version.key(), before) : null);
     }
 }

@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -22,15 +24,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// All watches of a member. Thread-safe: the work is done on one sequential executor.
 public final class Watches implements StoreListener {
-    /// Maximum number of changes examined in one task, so that a watch that reads a long history does not delay the others.
-    private static final int TASK_CHANGES_MAX = 2_000;
+    /// Events of this size stay below the 4 MiB that gRPC clients accept by default, even in base64.
+    public static final int MESSAGE_BYTES_MAX = 11 << 18;
     /// A batch ends with the revision in which its events reach this size, because a receiver can pause only between batches.
     static final int BATCH_BYTES = 1 << 20;
     /// A batch also ends with the revision in which the events of all watches reach this number.
@@ -39,13 +39,10 @@ public final class Watches implements StoreListener {
     private static final int BATCH_EVENTS_MAX = 500_000;
     /// Limit on the views that wait for the executor. Above it, or above their limit in bytes, the oldest views are closed.
     static final int WAITING_VIEWS_MAX = 256;
-    /// The values that one request puts, and their predecessors, are always reported.
-    private static final long REVISION_BYTES_MIN = 32 << 20;
 
     private final Supplier<StoreView> store;
     private final Executor executor;
     private final Budget historyBudget;
-    private final LongSupplier revisionBytesMax;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicInteger count = new AtomicInteger();
     /// Views of the store from just before each pending compaction. Unreported changes can still be read from them.
@@ -66,8 +63,12 @@ public final class Watches implements StoreListener {
     private long reportedIndex;
     /// Whether any watch has reported a change of an entry after `reportedIndex`.
     private boolean reportedAny;
-    /// Number of events in the batch for the up-to-date watches.
+    /// Number of events in the batch for the up-to-date watches, and an upper bound on their size for one watch.
     private long batchEvents;
+    private long batchBytes;
+    /// The watches that have more changes to read. They share one task, so that other tasks wait for only one of them.
+    private final SequencedSet<Cursor> catchingUp = new LinkedHashSet<>();
+    private boolean isCatchUpScheduled;
 
     /// Notified when changes were reported.
     @FunctionalInterface
@@ -84,27 +85,14 @@ public final class Watches implements StoreListener {
         this(store, executor, listener, Long.MAX_VALUE);
     }
 
-    public Watches(Supplier<StoreView> store, Executor executor, ReportListener listener, long waitingViewsBytesMax) {
-        this(store, executor, listener, waitingViewsBytesMax, () -> Long.MAX_VALUE);
-    }
-
     /// @param store    opens a view of the most recently published state
     /// @param executor runs tasks sequentially
     /// @param waitingViewsBytesMax limit on the compacted data that is kept for changes that are not reported yet
-    /// @param revisionBytesMax limit on the values that one watch reads from disk for one revision; above it, the watch ends as if that
-    ///                         revision was compacted, which makes its client read the keys again
-    public Watches(Supplier<StoreView> store, Executor executor, ReportListener listener, long waitingViewsBytesMax,
-            LongSupplier revisionBytesMax) {
-        this.revisionBytesMax = revisionBytesMax;
+    public Watches(Supplier<StoreView> store, Executor executor, ReportListener listener, long waitingViewsBytesMax) {
         this.store = store;
         this.executor = executor;
         this.listener = listener;
         historyBudget = new Budget(waitingViewsBytesMax, () -> StoreView.retainedBytes(beforeCompactions));
-    }
-
-    private boolean isLastRevisionTooLarge(List<WatchEvent> events) {
-        long bytes = WatchEvent.diskBytesOfLastRevision(events);
-        return bytes > REVISION_BYTES_MIN && bytes > revisionBytesMax.getAsLong();
     }
 
     /// The compacted data that is kept for changes that are not reported yet.
@@ -217,6 +205,20 @@ public final class Watches implements StoreListener {
         }
     }
 
+    private void scheduleCatchUp() {
+        if (!isCatchUpScheduled && !catchingUp.isEmpty()) {
+            isCatchUpScheduled = true;
+            executor.execute(() -> {
+                isCatchUpScheduled = false;
+                try {
+                    catchingUp.removeFirst().catchUp();
+                } finally {
+                    scheduleCatchUp();
+                }
+            });
+        }
+    }
+
     private void reportAll() {
         while (!reportSome()) {
             // continue until nothing is left
@@ -258,11 +260,12 @@ public final class Watches implements StoreListener {
         Map<Cursor, List<WatchEvent>> events = new LinkedHashMap<>();
         ChangeBatch batch = new ChangeBatch(view.revision(), BATCH_BYTES, version -> addToCurrent(view, version, events));
         batchEvents = 0;
+        batchBytes = 0;
         long first = revision + 1;
         view.events(first, batch::visit);
         revision = batch.reached();
         reportedAny |= !events.isEmpty();
-        if (isOverfull(events)) {
+        if (isOverfull()) {
             // read from this view now, because a later one may be compacted
             events.replaceAll((_, _) -> List.of());
             events.keySet().forEach(cursor -> cursor.readAndReport(view, first));
@@ -284,7 +287,7 @@ public final class Watches implements StoreListener {
     private int addToCurrent(StoreView view, KeyVersion version, Map<Cursor, List<WatchEvent>> events) {
         int[] largest = {0};
         current.find(version.key(), cursor -> {
-            if (isOverfull(events)) {
+            if (isOverfull()) {
                 events.putIfAbsent(cursor, List.of());
                 return;
             }
@@ -292,49 +295,12 @@ public final class Watches implements StoreListener {
             batchEvents += size > 0 ? 1 : 0;
             largest[0] = Math.max(largest[0], size);
         });
+        batchBytes += largest[0];
         return batchEvents < BATCH_EVENTS ? largest[0] : BATCH_BYTES;
     }
 
-    private boolean isOverfull(Map<Cursor, List<WatchEvent>> events) {
-        return batchEvents > BATCH_EVENTS_MAX && events.size() > 1;
-    }
-
-    /// Visits changes until a count or size limit is reached, but never splits a revision.
-    private static final class ChangeBatch {
-        private final long last;
-        private final int bytesMax;
-        private final ToIntFunction<KeyVersion> visitor;
-        private int left = TASK_CHANGES_MAX;
-        private long bytes;
-        private long visitedRevision;
-        private boolean truncated;
-
-        /// @param last    the last revision to visit
-        /// @param visitor returns the size of the event that it creates, 0 for none
-        ChangeBatch(long last, int bytesMax, ToIntFunction<KeyVersion> visitor) {
-            this.last = last;
-            this.bytesMax = bytesMax;
-            this.visitor = visitor;
-        }
-
-        boolean visit(KeyVersion version) {
-            if (version.modRevision() > last) {
-                return false;
-            }
-            if (left <= 0 && version.modRevision() != visitedRevision) {
-                truncated = true;
-                return false;
-            }
-            visitedRevision = version.modRevision();
-            bytes += visitor.applyAsInt(version);
-            left = bytes < bytesMax ? left - 1 : 0;
-            return true;
-        }
-
-        /// The revision up to which every change was visited.
-        long reached() {
-            return truncated ? visitedRevision : last;
-        }
+    private boolean isOverfull() {
+        return batchEvents > BATCH_EVENTS_MAX || batchBytes > MESSAGE_BYTES_MAX;
     }
 
     private enum WatchState {
@@ -349,18 +315,19 @@ public final class Watches implements StoreListener {
     private final class Cursor implements Watch {
         private final WatchRequest request;
         private final WatchReceiver receiver;
+        private final HistoryReader history;
         private WatchState state = WatchState.BEHIND;
         /// The first revision to report or, while the watch is behind, the next one to read.
         private volatile long next;
         /// The receiver has been told that it has all changes up to this revision.
         private long complete = Long.MIN_VALUE;
-        private boolean catchUpScheduled;
-        /// Only the initial history uses large batches. A live watch must stay below the 4 MiB that gRPC clients accept by default.
+        /// Only the initial history uses large batches.
         private boolean wasCurrent;
 
         Cursor(WatchRequest request, WatchReceiver receiver) {
             this.request = request;
             this.receiver = receiver;
+            history = new HistoryReader(request);
         }
 
         void start() {
@@ -381,141 +348,121 @@ public final class Watches implements StoreListener {
 
         /// @return the size of the event, 0 if the watch does not report this change
         int add(StoreView view, KeyVersion version, Map<Cursor, List<WatchEvent>> events) {
-            if (version.modRevision() < next || !(version.isTombstone() ? request.deletes() : request.puts())) {
+            WatchEvent event = version.modRevision() < next ? null : request.event(view, version);
+            if (event == null) {
                 return 0;
             }
-            WatchEvent event = event(view, version);
             events.computeIfAbsent(this, c -> new ArrayList<>()).add(event);
-            return version.size() + (event.previous() == null ? 0 : event.previous().size());
-        }
-
-        private WatchEvent event(StoreView view, KeyVersion version) {
-            long before = version.modRevision() - 1;
-            // if a key was deleted and put again in one revision, the event of the deletion contains the previous version
-            boolean created = !version.isTombstone() && version.createRevision() == version.modRevision();
-            boolean readable = request.previous() && !created && before >= view.compactedRevision() && before > 0;
-            return new WatchEvent(version, readable ? view.version(version.key(), before) : null);
+            return event.sizeBytes();
         }
 
         /// Reports changes to a watch that was up to date. If the client is too slow, the watch falls behind.
         void report(List<WatchEvent> events) {
-            // catching up reports the revisions before a large one, and then ends the watch
-            if (isLastRevisionTooLarge(events)) {
-                long first = events.getFirst().version().modRevision();
-                fallBehind();
-                next = first;
-            } else if (receiver.isReady() && receiver.reserve(events)) {
+            if (receiver.isReady() && receiver.reserve(events)) {
                 deliver(revision, events);
             } else {
                 next = events.getFirst().version().modRevision();
-                state = WatchState.BEHIND;
-                behind.add(this);
-                current.remove(request.keys(), this);
+                leaveCurrent();
             }
         }
 
         private void deliver(long upTo, List<WatchEvent> events) {
-            long first = events.getFirst().version().modRevision();
-            long last = events.getLast().version().modRevision();
+            advance(events.getFirst().version().modRevision(), events.getLast().version().modRevision(), upTo);
+            receiver.changed(upTo, events);
+        }
+
+        private void advance(long first, long last, long upTo) {
             Invariant.check(first > complete, "a watch receives revision %d after it was complete up to %d", first, complete);
             Invariant.check(first <= last && last <= upTo, "a watch receives the revisions %d to %d as those up to %d", first, last, upTo);
             complete = upTo;
-            receiver.changed(upTo, events);
         }
 
         /// Like [#report], for the changes from revision `first` up to the revision of the up-to-date watches.
         void readAndReport(StoreView view, long first) {
-            Map<Cursor, List<WatchEvent>> events = new LinkedHashMap<>();
-            view.events(first, version -> {
-                boolean inBatch = version.modRevision() <= revision;
-                if (inBatch && request.keys().contains(version.key())) {
-                    add(view, version, events);
+            next = Math.max(next, first);
+            while (state == WatchState.CURRENT && next <= revision) {
+                if (!receiver.isReady() || !read(view, BATCH_BYTES)) {
+                    leaveCurrent();
                 }
-                return inBatch;
-            });
-            events.forEach(Cursor::report);
+            }
         }
 
         /// Lets a watch that was up to date read the remaining changes from the store.
         void fallBehind() {
             next = Math.max(next, revision + 1);
+            leaveCurrent();
+            resume();
+        }
+
+        private void leaveCurrent() {
             state = WatchState.BEHIND;
             behind.add(this);
             current.remove(request.keys(), this);
-            resume();
         }
 
         /// Reads some of the missing changes. The watch is up to date once there are none left.
         private void catchUp() {
-            catchUpScheduled = false;
-            if (state != WatchState.BEHIND || !receiver.isReady()) {
+            if (state != WatchState.BEHIND || !receiver.isReady() || (next <= revision && !readPast())) {
                 return;
             }
-            if (next > revision) {
-                Invariant.check(next > complete, "a watch continues at revision %d, but was complete up to %d", next, complete);
-                state = WatchState.CURRENT;
-                behind.remove(this);
-                current.add(request.keys(), this);
-                wasCurrent = true;
+            if (next <= revision) {
+                catchingUp.add(this);
+                scheduleCatchUp();
                 return;
             }
+            Invariant.check(next > complete, "a watch continues at revision %d, but was complete up to %d", next, complete);
+            state = WatchState.CURRENT;
+            behind.remove(this);
+            current.add(request.keys(), this);
+            wasCurrent = true;
+        }
+
+        /// @return false if the watch has ended, or must wait for its receiver
+        private boolean readPast() {
             try (StoreView view = store.get()) {
                 if (next < view.compactedRevision()) {
                     end();
                     compactedCount.incrementAndGet();
                     receiver.compacted(view.compactedRevision());
-                    return;
+                    return false;
                 }
-                if (!read(view, wasCurrent ? BATCH_BYTES : receiver.historyBatchBytes())) {
-                    return;
-                }
+                return read(view, wasCurrent ? BATCH_BYTES : receiver.historyBatchBytes()) && state != WatchState.ENDED;
             }
-            catchUpScheduled = true;
-            executor.execute(this::catchUp);
         }
 
         /// @return false if the receiver has no memory for the changes
         private boolean read(StoreView view, int bytesMax) {
-            Map<Cursor, List<WatchEvent>> events = new LinkedHashMap<>();
-            KeyRange keys = request.keys();
-            ChangeBatch batch = new ChangeBatch(revision, bytesMax,
-                    version -> keys.contains(version.key()) ? add(view, version, events) : 0);
-            view.events(next, batch::visit);
-            List<WatchEvent> found = events.get(this);
-            if (found != null && isLastRevisionTooLarge(found)) {
-                return stopBefore(found.getLast().version().modRevision(), found);
+            HistoryReader.PastEvents past = history.read(view, next, revision, bytesMax);
+            if (past.isNextTooLarge()) {
+                return deliverLarge(view, past.reached() + 1);
             }
-            if (found != null && !receiver.reserve(found)) {
-                return bytesMax > BATCH_BYTES && batch.bytes > BATCH_BYTES && read(view, BATCH_BYTES);
+            if (!past.events().isEmpty()) {
+                if (!receiver.reserve(past.events())) {
+                    return bytesMax > BATCH_BYTES && WatchEvent.sizeBytes(past.events()) > BATCH_BYTES && read(view, BATCH_BYTES);
+                }
+                deliver(past.reached(), past.events());
             }
-            next = batch.reached() + 1;
-            if (found != null) {
-                deliver(batch.reached(), found);
-            }
+            next = past.reached() + 1;
             return true;
         }
 
-        /// Reports the events before a revision that does not fit into memory. If there are none, ends the watch.
-        private boolean stopBefore(long large, List<WatchEvent> events) {
-            List<WatchEvent> earlier = events.stream().filter(event -> event.version().modRevision() < large).toList();
-            if (earlier.isEmpty()) {
-                end();
-                compactedCount.incrementAndGet();
-                receiver.compacted(large + 1);
-                return false;
+        private boolean deliverLarge(StoreView view, long large) {
+            boolean isAccepted = receiver.changed(new LargeRevision(view.retain(), request, large));
+            if (isAccepted) {
+                advance(large, large, large);
+                next = large + 1;
             }
-            if (!receiver.reserve(earlier)) {
-                return false;
-            }
-            next = large;
-            deliver(large - 1, earlier);
-            return true;
+            return isAccepted;
         }
 
         @Override
         public void resume() {
             executor.execute(() -> {
-                if (!catchUpScheduled) {
+                if (state == WatchState.BEHIND && !catchingUp.contains(this)) {
+                    // thousands of these tasks may be queued before the turn of the up-to-date watches
+                    if (scheduled.get()) {
+                        reportSome();
+                    }
                     catchUp();
                 }
             });

@@ -11,7 +11,8 @@
 /// 2. A watcher receives every change of its keys once, in the order of revisions, and all changes of one revision together.
 /// 3. Progress to a revision is reported only after all changes up to that revision have been reported.
 /// 4. Matching a change takes one lookup in the watched ranges, not a scan of all watches.
-/// 5. A batch of events exceeds 1 MiB by at most the size of its last revision. A receiver can ask for larger batches of past changes.
+/// 5. A batch of events fits into a gRPC message of 4 MiB, unless the receiver asks for more. A larger revision is a [LargeRevision].
+/// 6. Catching up costs time for the watch's own changes, not for those of other keys: see [HistoryReader].
 ///
 /// This package never waits for a watcher, keeps no view of the store open between tasks, and reads no clock.
 ///

@@ -25,6 +25,7 @@ import dev.raftd.server.net.StreamedResponse;
 import dev.raftd.server.net.UnreadResponses;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +45,7 @@ final class TestCall implements GrpcCall {
     private final Set<String> metadata;
     private @Nullable GrpcHandler handler;
     private volatile boolean reads = true;
-    private final RequestMemory memory = new RequestMemory(new Budget(Long.MAX_VALUE));
+    private final RequestMemory memory = new RequestMemory(new Budget(Long.MAX_VALUE), Duration.ZERO);
     private final UnreadResponses unread = new UnreadResponses(new LargeResponses(new Budgets(MemoryPlan.of(1 << 30)), 64 << 20), () -> {});
     private volatile @Nullable StreamedResponse streamed;
     /// The bytes of an incomplete streamed message.

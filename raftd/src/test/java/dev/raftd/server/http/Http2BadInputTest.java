@@ -28,13 +28,13 @@ import dev.raftd.server.etcd.EtcdApi.TxnRequest;
 import dev.raftd.server.grpc.GrpcMethod;
 import dev.raftd.server.grpc.GrpcStatus;
 import dev.raftd.server.http.RawHttp2Client.Frame;
+import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.net.HttpConfig.ClientTimeouts;
 import dev.raftd.server.net.HttpConfig.Connections;
 import dev.raftd.server.net.HttpConfig.HttpLimits;
 import dev.raftd.server.net.HttpConfig.RequestCounts;
 import dev.raftd.server.net.HttpConfig.RequestSizes;
 import dev.raftd.server.net.HttpConfig.Times;
-import dev.raftd.server.net.HttpConfig;
 import io.netty.handler.codec.http2.Http2Error;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -168,7 +168,7 @@ final class Http2BadInputTest {
     void callsAboveTheLimitOfTheMemberAreRefusedUntilOneEnds() throws IOException {
         List<RawHttp2Client> full = new ArrayList<>();
         try (RawHttp2Client client = new RawHttp2Client(port)) {
-            for (int left = (int) server.context.connectionLimits().calls().max(); left > 0; left -= 10_000) {
+            for (int left = (int) server.context.gate().budgets().named("calls").max(); left > 0; left -= 10_000) {
                 full.add(new RawHttp2Client(port));
                 openCalls(full.getLast(), Math.min(left, 10_000));
             }

@@ -11,14 +11,11 @@ final class SpareStoreTest {
 
     @Test
     void viewsAndWatchesGetWhatAReplayLeaves() {
-        assertThat(spare.watchedRevisionBytes()).isEqualTo(100);
         assertThat(spare.tryResizeReplay(801)).isFalse();
         assertThat(spare.tryResizeReplay(400)).isTrue();
-        assertThat(spare.watchedRevisionBytes()).isEqualTo(50);
         assertThat(spare.recordViews(401, 900)).isFalse();
         assertThat(spare.recordViews(400, 900)).isTrue();
         assertThat(spare.budget().used()).isEqualTo(800);
-        assertThat(spare.watchedRevisionBytes()).isZero();
         spare.endReplay();
         assertThat(spare.recordViews(900, 900)).as("one whole store").isTrue();
     }

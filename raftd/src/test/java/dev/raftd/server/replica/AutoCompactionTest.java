@@ -48,7 +48,7 @@ class AutoCompactionTest {
         for (int tick = 0; tick <= ticks; tick++) {
             put(1);
             compaction.ticked(tick, store.publish().revision());
-            long due = compaction.due(store.publish());
+            long due = compaction.due(store.publish()).revision();
             if (due > 0) {
                 all.add(tick + ":" + (store.publish().revision() - due));
                 apply(new Command.Compact(due));
@@ -85,19 +85,19 @@ class AutoCompactionTest {
             compaction.ticked(tick, store.publish().revision());
         }
         compaction.leads(2, store.publish());
-        assertThat(compaction.due(store.publish())).isEqualTo(expected);
+        assertThat(compaction.due(store.publish()).revision()).isEqualTo(expected);
     }
 
     @Test
     void historyIsCompactedEarlierWhenItUsesAQuarterOfTheQuota() {
         AutoCompaction compaction = new AutoCompaction(ReplicaConfig.StoreLimits.ALL, TICK_MILLIS);
         quota(100_000);
-        while (compaction.due(store.publish()) == 0) {
+        while (compaction.due(store.publish()).revision() == 0) {
             put(1_000);
         }
         assertThat(store.publish().usage().oldBytes()).isBetween(26_000L, 28_000L);
         long revision = store.publish().revision();
-        assertThat(compaction.due(store.publish())).isEqualTo((revision + 1) / 2);
+        assertThat(compaction.due(store.publish()).revision()).isEqualTo((revision + 1) / 2);
     }
 
     @Test
@@ -107,11 +107,11 @@ class AutoCompactionTest {
         while (!store.publish().isFull()) {
             put(1_000);
         }
-        long due = compaction.due(store.publish());
+        long due = compaction.due(store.publish()).revision();
         assertThat(due).isEqualTo(store.publish().revision());
         apply(new Command.Compact(due));
         assertThat(store.publish().isFull()).isFalse();
-        assertThat(compaction.due(store.publish())).isZero();
+        assertThat(compaction.due(store.publish()).revision()).isZero();
     }
 
     @Test
@@ -120,7 +120,7 @@ class AutoCompactionTest {
                 new ReplicaConfig.StoreLimits(600_000, 0, 10_000, 0, ReplicaConfig.FullStore.COMPACT),
                 TICK_MILLIS);
         quota(1_000_000);
-        while (compaction.due(store.publish()) == 0) {
+        while (compaction.due(store.publish()).revision() == 0) {
             put(1_000);
         }
         assertThat(store.publish().usage().oldBytes()).isBetween(10_000L, 12_000L);
@@ -131,7 +131,7 @@ class AutoCompactionTest {
         for (int i = 0; i < keys; i++) {
             apply(command.apply(i));
             assertThat(store.publish().isFull()).isFalse();
-            for (long due = compaction.due(store.publish()); due > 0; due = compaction.due(store.publish())) {
+            for (long due = compaction.due(store.publish()).revision(); due > 0; due = compaction.due(store.publish()).revision()) {
                 apply(new Command.Compact(due));
             }
         }
@@ -161,7 +161,7 @@ class AutoCompactionTest {
         write(compaction, 90, AutoCompactionTest::putKey);
         assertThat(store.publish().position().compacted()).isZero();
         int tick = 0;
-        while (tick < 10_000 && compaction.due(store.publish()) == 0) {
+        while (tick < 10_000 && compaction.due(store.publish()).revision() == 0) {
             compaction.ticked(++tick, store.publish().revision());
         }
         assertThat(tick).isBetween(6_000, 7_800);

@@ -35,7 +35,7 @@ final class WatchesTest {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final List<String> reports = new ArrayList<>();
     private final Watches watches = new Watches(this::view, tasks::add, (after, upTo) -> reports.add(after + ".." + upTo),
-            WAITING_BYTES_MAX, () -> 0);
+            WAITING_BYTES_MAX);
     /// Steps of the raft loop that run just before the watches open their next view.
     private final Queue<Runnable> beforeView = new ArrayDeque<>();
 
