@@ -21,10 +21,9 @@ import org.slf4j.LoggerFactory;
 /// Each source has its own queue, and the queues take turns, so a flood delays mainly its own source. Within a queue, the newest task runs
 /// first and old ones are rejected: their clients have probably given up, and the first login after a flood should not wait for them.
 public final class LoginPool {
-    /// Enough for a fleet of clients behind one address that log in at the same time.
-    static final int SOURCE_TASKS_MAX = 512;
+    /// Enough for a fleet of clients that log in at the same time, also behind one address. Beyond it, the longest queue loses a task.
     static final int TASKS_MAX = 4_096;
-    static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(4);
+    static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(LoginPool.class);
 
@@ -66,9 +65,6 @@ public final class LoginPool {
         }
         Deque<LoginTask> queue = waiting.computeIfAbsent(source, _ -> new ArrayDeque<>());
         queue.addLast(task);
-        if (queue.size() > SOURCE_TASKS_MAX) {
-            return queue.removeFirst();
-        }
         if (tasks >= TASKS_MAX) {
             // there are more tasks than sources now, so this queue does not become empty
             return Collections.max(waiting.values(), Comparator.comparingInt(Deque::size)).removeFirst();

@@ -4,19 +4,22 @@ import com.google.protobuf.Descriptors;
 import dev.raftd.server.grpc.GrpcException;
 import dev.raftd.server.grpc.MessageOutput;
 import dev.raftd.server.mvcc.KeyVersion;
+import dev.raftd.server.net.StreamedResponse;
 import dev.raftd.server.watch.LargeRevision;
 import dev.raftd.server.watch.WatchEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 
 /// Converts events to messages. Caches the last result, because all watches on the same range receive the same events.
 /// Confined to tasks run by [dev.raftd.server.watch.Watches#execute].
 final class EventMessages {
     /// The events of a fragment stay below this size, unless there is only one.
     private static final int FRAGMENT_BYTES = 1 << 20;
-    /// Smaller, because every slow client keeps one in the heap.
+    /// Smaller, so that a fragment fits into the memory that its response has reserved.
     private static final int STREAMED_FRAGMENT_BYTES = 16 << 10;
 
     private List<WatchEvent> cachedEvents = List.of();
@@ -38,40 +41,47 @@ final class EventMessages {
             return List.of(empty.addAllEvents(of(events)).build());
         }
         List<EtcdApi.WatchResponse> responses = new ArrayList<>(1);
-        fragments(empty.build(), FRAGMENT_BYTES, of(events)::forEach, responses::add);
+        split(of(events)::forEach, EtcdApi.Event::getSerializedSize, FRAGMENT_BYTES,
+                (part, hasMore) -> responses.add(empty.clone().addAllEvents(part).setFragment(hasMore).build()));
         return responses;
     }
 
-    private static void fragments(EtcdApi.WatchResponse empty, int bytesMax, Consumer<Consumer<EtcdApi.Event>> events,
-            Consumer<EtcdApi.WatchResponse> out) {
-        EtcdApi.WatchResponse.Builder fragment = empty.toBuilder();
-        int[] bytes = {0};
+    /// @param out receives each fragment, and whether another one follows
+    private static <T> void split(Consumer<Consumer<T>> events, ToIntFunction<T> size, int bytesMax, BiConsumer<List<T>, Boolean> out) {
+        List<T> fragment = new ArrayList<>();
+        long[] bytes = {0};
         events.accept(event -> {
-            if (bytes[0] > 0 && bytes[0] + event.getSerializedSize() > bytesMax) {
-                out.accept(fragment.setFragment(true).build());
-                fragment.clearEvents();
+            if (!fragment.isEmpty() && bytes[0] + size.applyAsInt(event) > bytesMax) {
+                out.accept(fragment, true);
+                fragment.clear();
                 bytes[0] = 0;
             }
-            bytes[0] += event.getSerializedSize();
-            fragment.addEvents(event);
+            bytes[0] += size.applyAsInt(event);
+            fragment.add(event);
         });
-        out.accept(fragment.setFragment(false).build());
+        out.accept(fragment, false);
     }
 
-    /// Sends a revision while the client takes it. Runs on the thread of the response.
-    static void send(EtcdApi.WatchResponse empty, LargeRevision large, boolean inFragments, MessageOutput out) throws GrpcException {
-        if (inFragments) {
-            fragments(empty, STREAMED_FRAGMENT_BYTES, each -> large.forEach(event -> each.accept(message(event, Messages::keyValue))),
-                    out::send);
-            return;
-        }
+    /// Sends a revision in fragments while the client takes them. Runs on the thread of the response.
+    static void sendFragments(EtcdApi.WatchResponse empty, LargeRevision large, StreamedResponse response, MessageOutput out) {
+        split(large::forEach, WatchEvent::sizeBytes, STREAMED_FRAGMENT_BYTES, (part, hasMore) -> {
+            // before the values are loaded
+            response.pace();
+            EtcdApi.WatchResponse.Builder fragment = empty.toBuilder().setFragment(hasMore);
+            part.forEach(event -> fragment.addEvents(message(event, Messages::keyValue)));
+            out.send(fragment.build());
+        });
+    }
+
+    /// Like [#sendFragments], in one message.
+    static void sendWhole(EtcdApi.WatchResponse empty, LargeRevision large, MessageOutput out) throws GrpcException {
         Descriptors.FieldDescriptor field = empty.getDescriptorForType().findFieldByNumber(EtcdApi.WatchResponse.EVENTS_FIELD_NUMBER);
         out.send(fields -> {
             Function<KeyVersion, EtcdApi.KeyValue> keyValue = fields.needsOrder()
                     ? Messages::keyValue
                     : v -> Messages.keyValueToMeasure(v, true);
             fields.fields(empty);
-            large.forEach(event -> fields.element(field, message(event, keyValue)));
+            large.forEach(event -> fields.element(field, () -> message(event, keyValue)));
         });
     }
 

@@ -82,9 +82,9 @@ final class LargeResponse implements LargeResult.ResultReader {
 
     private void keyValues(Descriptors.FieldDescriptor field, KeyValueScan kvs) {
         if (out.needsOrder()) {
-            kvs.forEach(version -> out.element(field, Messages.keyValue(version, kvs.withValues())));
+            kvs.forEach(version -> out.element(field, () -> Messages.keyValue(version, kvs.withValues())));
         } else {
-            kvs.forEachUnordered(version -> out.element(field, Messages.keyValueToMeasure(version, kvs.withValues())));
+            kvs.forEachUnordered(version -> out.element(field, () -> Messages.keyValueToMeasure(version, kvs.withValues())));
         }
     }
 

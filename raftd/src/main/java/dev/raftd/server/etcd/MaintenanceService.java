@@ -236,13 +236,9 @@ final class MaintenanceService {
     }
 
     private void snapshot(EtcdApi.SnapshotRequest request, PendingCall call) {
-        Budget.Claim claim = snapshots.tryClaim(1);
-        if (claim == null) {
-            call.end(EtcdErrors.TOO_MANY_REQUESTS);
-            return;
-        }
-        call.onRelease(claim::release);
-        gate.maintenance().streamStore(call.caller(), view -> new SnapshotBody(view, call), CallReply.of(call, call::stream));
+        call.acquire(snapshots, 1,
+                () -> gate.maintenance().streamStore(call.caller(), view -> new SnapshotBody(view, call),
+                        CallReply.of(call, call::stream)));
     }
 
     /// etcd can be downgraded by one minor version; raftd does not support downgrades.

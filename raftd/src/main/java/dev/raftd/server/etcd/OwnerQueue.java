@@ -7,6 +7,7 @@ import dev.raftd.api.KeyValue;
 import dev.raftd.server.gate.Caller;
 import dev.raftd.server.gate.Gate;
 import dev.raftd.server.gate.KeyView;
+import dev.raftd.server.gate.LeaseGate;
 import dev.raftd.server.gate.WatchGate;
 import dev.raftd.server.grpc.GrpcCall;
 import dev.raftd.server.grpc.GrpcException;
@@ -19,6 +20,7 @@ import dev.raftd.server.kv.RangeQuery;
 import dev.raftd.server.kv.RangeResult;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.kv.WriteResult;
+import dev.raftd.server.memory.Budget;
 import dev.raftd.server.replica.CommandResult;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
@@ -30,6 +32,7 @@ import dev.raftd.server.watch.WatchRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The algorithm behind etcd's locks and elections: each client creates a key with a common prefix, and the oldest key is the owner.
@@ -39,9 +42,17 @@ import org.jspecify.annotations.Nullable;
 ///     NAME/0c31  created 12  waits until NAME/77f0 is deleted
 ///
 /// The keys are attached to the clients' leases, so a client's key is deleted if the client disappears.
-record OwnerQueue(Gate gate) {
+///
+/// @param joining the number of writes with which clients are joining any queue
+record OwnerQueue(Gate gate, Budget joining) {
+    /// Further clients wait, so that a burst of them leaves the replica's limit of waiting writes to the others.
+    static final int JOINING_MAX = 512;
     /// Time to live of the lease that is created for a client without one.
     private static final long TTL_SECONDS = 60;
+
+    OwnerQueue(Gate gate) {
+        this(gate, gate.budgets().count("joining_locks", JOINING_MAX));
+    }
 
     static KeyRange queueKeys(Bytes name) {
         return KeyRange.prefix(append(name, "/"));
@@ -79,10 +90,7 @@ record OwnerQueue(Gate gate) {
         } else if (lease != 0) {
             queued.create(lease, value);
         } else {
-            gate.leases().grant(call.caller().exemptFromRate(), 0, TTL_SECONDS, CallReply.of(call, grant -> {
-                KvService.applied(grant.done().result());
-                queued.create(grant.id(), value);
-            }));
+            queued.createWithNewLease(value);
         }
         return queued::cancelled;
     }
@@ -102,14 +110,18 @@ record OwnerQueue(Gate gate) {
 
     /// Runs a write of a lock or an election.
     void write(GrpcCall call, Caller caller, Write write, CallReply.ValueReply<WriteResult> answer) {
+        gate.keys().writeAndCollect(caller, write, null, reply(call, answer));
+    }
+
+    private static Reply<CommandResult> reply(GrpcCall call, CallReply.ValueReply<WriteResult> answer) {
         Reply<CommandResult> reply = CallReply.of(call, done -> answer.answer(done.result()));
-        gate.keys().writeAndCollect(caller, write, null, result -> {
+        return result -> {
             if (result instanceof Result.Failed<CommandResult>(Failure failure) && failure.code() == ErrorCode.BODY_TOO_LARGE) {
                 call.end(withoutCode(EtcdErrors.REQUEST_TOO_LARGE).status());
             } else {
                 reply.answer(result);
             }
-        });
+        };
     }
 
     private static WriteResult.Applied applied(WriteResult result) throws GrpcException {
@@ -145,6 +157,7 @@ record OwnerQueue(Gate gate) {
         private boolean wasOwner;
         /// Whether the call was cancelled before the key's creation was confirmed.
         private boolean cancelledBeforeCreation;
+        private Budget.@Nullable Claim awaitedTurn;
         private @Nullable Watch watch;
         private boolean cancelled;
 
@@ -155,12 +168,35 @@ record OwnerQueue(Gate gate) {
             this.callback = callback;
         }
 
+        private void createWithNewLease(Bytes value) {
+            inTurn(reply -> gate.leases().grant(call.caller().exemptFromRate(), 0, TTL_SECONDS, reply),
+                    CallReply.<LeaseGate.Grant>of(call, grant -> {
+                        KvService.applied(grant.done().result());
+                        create(grant.id(), value);
+                    }));
+        }
+
         private void create(long lease, Bytes value) {
-            if (cancelledBeforeCreation) {
-                return;
-            }
             key = key(name, lease);
-            write(call, creation(name, lease, value), result -> created(applied(result), new Operation.Put(key, value, lease, false)));
+            inTurn(reply -> gate.keys().writeAndCollect(call.caller().exemptFromRate(), creation(name, lease, value), null, reply),
+                    reply(call, result -> created(applied(result), new Operation.Put(key, value, lease, false))));
+        }
+
+        /// Starts a write once [#joining] has room, unless the call is cancelled by then.
+        private <T> void inTurn(Consumer<Reply<T>> write, Reply<T> reply) {
+            Budget.Claim turn = joining.claim(1);
+            awaitedTurn = turn;
+            turn.acquire(() -> call.execute(() -> {
+                awaitedTurn = null;
+                if (cancelledBeforeCreation) {
+                    turn.release();
+                    return;
+                }
+                write.accept(result -> {
+                    turn.release();
+                    reply.answer(result);
+                });
+            }));
         }
 
         private void created(WriteResult.Applied applied, Operation.Put wanted) {
@@ -244,6 +280,9 @@ record OwnerQueue(Gate gate) {
                 cancelled = true;
                 stop();
             });
+            if (awaitedTurn != null) {
+                awaitedTurn.release();
+            }
             if (createRevision == 0) {
                 cancelledBeforeCreation = true;
             } else {

@@ -407,7 +407,10 @@ final class WatchStream implements GrpcHandler {
         public boolean changed(LargeRevision large) {
             idle = false;
             EtcdApi.WatchResponse empty = response(id, large.revision()).build();
-            sendLarge(watches.body(large, out -> EventMessages.send(empty, large, acceptsFragments, call.messages(out))));
+            StreamedResponse.Body writer = acceptsFragments
+                    ? out -> EventMessages.sendFragments(empty, large, out, call.messages(out))
+                    : out -> EventMessages.sendWhole(empty, large, call.messages(out));
+            sendLarge(watches.body(large, writer));
             return true;
         }
 

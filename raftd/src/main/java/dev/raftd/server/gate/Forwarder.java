@@ -135,7 +135,13 @@ public final class Forwarder {
                 listener.failed(Failure.notApplied(ErrorCode.LEADER_URL_UNKNOWN,
                         MemberIds.member(leader) + " is the leader, but this member does not know its peer URL yet"));
             } else {
-                Runnable send = () -> send(leader, url);
+                Runnable send = () -> {
+                    if (leader == requests.leader()) {
+                        send(leader, url);
+                    } else {
+                        attempt();
+                    }
+                };
                 await(bytes, CALL_BYTES + request.body().length, request.isGrpc() ? send : () -> await(connections, 1, send));
             }
         }
@@ -235,8 +241,10 @@ public final class Forwarder {
                 sentTo.remove(this);
                 attempt.cancel(false);
             }
-            claims.forEach(Budget.Claim::release);
-            claims.clear();
+            // a release may run the next call, whose failure cancels this one
+            while (!claims.isEmpty()) {
+                claims.removeLast().release();
+            }
         }
     }
 }

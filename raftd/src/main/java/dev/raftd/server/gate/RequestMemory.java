@@ -28,10 +28,12 @@ public final class RequestMemory {
         return bytes > UNCOUNTED_BYTES_MAX;
     }
 
-    /// Counts further memory of a running request until the caller releases the claim.
+    /// Counts further memory of a running request. Several large transactions may start before the first one is parsed, so together they
+    /// may exceed the limit, which then delays the next ones.
     ///
-    /// @return null if the limit is reached
-    public Budget.@Nullable Claim hold(int sizeBytes) {
-        return bytes.tryClaim(sizeBytes);
+    /// @return the task that releases the memory; null at twice the limit
+    public @Nullable Runnable hold(int sizeBytes) {
+        long amount = Math.min(sizeBytes, bytes.max());
+        return bytes.tryAcquire(amount, 2 * bytes.max()) ? () -> bytes.release(amount) : null;
     }
 }

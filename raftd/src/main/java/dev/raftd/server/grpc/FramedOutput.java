@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
 /// Encodes messages in gRPC's framing. Confined to the thread of its response.
 public final class FramedOutput implements MessageOutput {
@@ -87,9 +88,9 @@ public final class FramedOutput implements MessageOutput {
         }
 
         @Override
-        public void element(Descriptors.FieldDescriptor field, Message value) {
+        public void element(Descriptors.FieldDescriptor field, Supplier<Message> value) {
             response.checkpoint();
-            current += CodedOutputStream.computeMessageSize(field.getNumber(), value);
+            current += CodedOutputStream.computeMessageSize(field.getNumber(), value.get());
         }
 
         @Override
@@ -126,9 +127,9 @@ public final class FramedOutput implements MessageOutput {
         }
 
         @Override
-        public void element(Descriptors.FieldDescriptor field, Message value) {
+        public void element(Descriptors.FieldDescriptor field, Supplier<Message> value) {
             response.pace();
-            encode(() -> out.writeMessage(field.getNumber(), value));
+            encode(() -> out.writeMessage(field.getNumber(), value.get()));
         }
 
         @Override

@@ -309,7 +309,9 @@ final class GrpcConnection extends Http2ConnectionHandler {
         }
         windows.refillConnection();
         Channel channel = context().channel();
-        boolean reads = !intake().shouldPause() && channel.bytesBeforeWritable() <= UNSENT_BYTES_MAX;
+        // a response may need the client's window updates
+        boolean waits = intake().shouldPause() && !unreadResponses.progress().hasBacklog();
+        boolean reads = !waits && channel.bytesBeforeWritable() <= UNSENT_BYTES_MAX;
         if (reads != channel.config().isAutoRead() && channel.isActive()) {
             channel.config().setAutoRead(reads);
         }
@@ -494,7 +496,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
                 return;
             }
             if (call == null) {
-                if (!server.connectionLimits().memory().tryAddCall(connection().numActiveStreams())) {
+                if (!server.connectionLimits().memory().tryAddCall(connection().numActiveStreams() - lastingCalls)) {
                     resetStream(c, id, Http2Error.REFUSED_STREAM.code(), c.newPromise());
                     return;
                 }

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class GrpcRequests implements RequestIntake.Listener {
     /// A request of this size waits in the heap, as part of its call.
     private static final int UNCOUNTED_BYTES_MAX = RequestIntake.FREE_BYTES;
+    /// Only a client that ignores flow control sends more than this to a paused call.
+    private static final int HELD_BYTES_MAX = 16 << 20;
 
     /// The call.
     interface Receiver {
@@ -85,7 +87,7 @@ final class GrpcRequests implements RequestIntake.Listener {
         }
         if (data.isReadable() && call.handler() != null) {
             heldInput = heldInput == null ? new BodyBuffer(buffers) : heldInput;
-            if (!heldInput.append(data)) {
+            if (heldInput.size() > HELD_BYTES_MAX || !heldInput.append(data)) {
                 refuse();
             }
         }

@@ -115,7 +115,8 @@ final class GrpcStream implements GrpcCall, GrpcRequests.Receiver {
     private void open(GrpcMethod method) {
         GrpcHandler opened = method.open(this);
         handler = opened;
-        if (ended || opened.isUnary()) {
+        // a member forwards each lease renewal as a short call
+        if (ended || opened.isUnary() || caller.isForwarded()) {
             return;
         }
         ClientMemory memory = server.connectionLimits().memory();

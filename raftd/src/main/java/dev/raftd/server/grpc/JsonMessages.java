@@ -21,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
 /// Encodes messages and errors as etcd's gateway does: in protobuf's JSON format, with the field names of the .proto file.
 final class JsonMessages {
@@ -147,9 +148,10 @@ final class JsonMessages {
         }
 
         @Override
-        public void element(Descriptors.FieldDescriptor field, Message value) {
-            bytes += value.getSerializedSize();
+        public void element(Descriptors.FieldDescriptor field, Supplier<Message> element) {
             response.pace();
+            Message value = element.get();
+            bytes += value.getSerializedSize();
             encode(() -> {
                 name(field);
                 json.writeRawValue(print(value));

@@ -2,6 +2,7 @@ package dev.raftd.server.grpc;
 
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Message;
+import java.util.function.Supplier;
 
 /// A response that is too large to build in memory. It describes its fields one by one, as often as it is asked.
 @FunctionalInterface
@@ -17,7 +18,9 @@ public interface LargeMessage {
         void fields(Message part);
 
         /// A field of a message type, or one element of it if it is repeated.
-        void element(Descriptors.FieldDescriptor field, Message value);
+        ///
+        /// @param value called after the wait for memory, because it may load a large value
+        void element(Descriptors.FieldDescriptor field, Supplier<Message> value);
 
         /// Like [#element], for a value whose fields follow up to the matching [#end].
         void begin(Descriptors.FieldDescriptor field);

@@ -41,11 +41,11 @@ public final class PendingCall extends ForwardingCall {
         if (!RequestMemory.isCounted(bytes)) {
             return;
         }
-        Budget.Claim held = memory().hold(bytes);
+        Runnable held = memory().hold(bytes);
         if (held == null) {
             throw new GrpcException(GrpcStatus.TOO_MANY_REQUESTS);
         }
-        onRelease(held::release);
+        onRelease(held);
     }
 
     /// Runs a task on the event loop once the call has acquired permits, unless the call is cancelled before that.

@@ -22,10 +22,10 @@ import org.slf4j.LoggerFactory;
 ///
 ///     up to  88 %   streams and watches of a heavy connection of a heavy client
 ///            92 %   those for which only one of the two is heavy
-///            94 %   connections of a heavy address; calls of a busy connection
+///            94 %   connections of a heavy address; short calls of a busy connection, once such calls take 1 %
 ///            96 %   other streams and watches
 ///            98 %   other connections
-///           100 %   other calls
+///           100 %   other short calls
 public final class ClientMemory {
     private static final Logger LOG = LoggerFactory.getLogger(ClientMemory.class);
     private static final int STREAM_PERCENT = 96;
@@ -74,7 +74,7 @@ public final class ClientMemory {
     private final Map<ClientId, Account> byClient = new HashMap<>();
     private final Map<Long, Account> byConnection = new HashMap<>();
     /// Everything except the calls that end by themselves.
-    private long heldBytes;
+    private volatile long heldBytes;
 
     ClientMemory(Budgets budgets) {
         long bytesMax = budgets.plan().clientBytes(0);
@@ -94,9 +94,10 @@ public final class ClientMemory {
 
     /// Counts a gRPC call until [#removeCall].
     ///
-    /// @param openCalls of its connection
-    public boolean tryAddCall(int openCalls) {
-        return hasRoom(MemoryPlan.CALL_BYTES, openCalls > BUSY_CALLS ? BUSY_CALL_PERCENT : 100) && calls.tryAcquire(1);
+    /// @param shortCalls the open calls of its connection that end by themselves
+    public boolean tryAddCall(int shortCalls) {
+        boolean isBurst = shortCalls > BUSY_CALLS && budget.used() - heldBytes > budget.max() / 100;
+        return hasRoom(MemoryPlan.CALL_BYTES, isBurst ? BUSY_CALL_PERCENT : 100) && calls.tryAcquire(1);
     }
 
     public void removeCall() {
@@ -165,6 +166,7 @@ public final class ClientMemory {
             count(1);
         }
 
+        @SuppressWarnings("NonAtomicVolatileUpdate") // under the lock
         private void count(int sign) {
             ofClient.add(kind, bytes, sign);
             ofConnection.add(kind, bytes, sign);

@@ -21,7 +21,7 @@ public final class FairQueue {
     static final int PASSING_PER_LINE = 16;
     private static final int PASSING_MAX = 900;
     /// A request may take more of the budget when it starts, so only this many are granted before they have done so.
-    private static final int STARTING_MAX = 32;
+    private static final int STARTING_MAX = 16;
     /// Rule 2 spares a line below this fraction of the limit, so a turn skips only a few lines.
     private static final int MODEST_DIVISOR = 16;
 

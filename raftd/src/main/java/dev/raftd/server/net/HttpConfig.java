@@ -122,7 +122,7 @@ public record HttpConfig(long id, String listenHost, Set<String> hosts, Set<Stri
     /// @param headMillis     from a request's first byte to the end of its headers
     /// @param bodyMillis     from the end of its headers to the end of its body
     /// @param responseMillis for the client to read a response, or more of a stream
-    /// @param idleMillis     between requests
+    /// @param idleMillis     between requests; longer than the pools of clients and proxies keep a connection
     public record ClientTimeouts(int headMillis, int bodyMillis, int responseMillis, int idleMillis) {
         public ClientTimeouts {
             requirePositive(headMillis, bodyMillis, responseMillis, idleMillis);
@@ -141,7 +141,7 @@ public record HttpConfig(long id, String listenHost, Set<String> hosts, Set<Stri
     /// @param drainMillis   for in-flight requests to finish during shutdown
     /// @param slowMicros    threshold in microseconds for logging a slow request to etcd's KV service; 0 to log none
     public record Times(ClientTimeouts client, int proxyMillis, int journeyMillis, int drainMillis, int slowMicros) {
-        public static final Times DEFAULT = new Times(new ClientTimeouts(5_000, 30_000, 30_000, 75_000), 10_000, 1_000, 5_000);
+        public static final Times DEFAULT = new Times(new ClientTimeouts(5_000, 30_000, 30_000, 7_200_000), 10_000, 1_000, 5_000);
 
         public Times {
             requirePositive(proxyMillis, journeyMillis, drainMillis);

@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the memory of responses that clients have not read yet, across all connections. Thread-safe.
@@ -35,8 +34,8 @@ public final class LargeResponses {
     private volatile int unsharedBytes = LARGE_BYTES;
     /// The connections that have reserved memory.
     private final Set<UnreadResponses> holders = ConcurrentHashMap.newKeySet();
-    /// Resumes the connections whose watches wait for memory, oldest first. Each takes the number of its waiters to resume.
-    private final Queue<IntConsumer> waiting = new ConcurrentLinkedQueue<>();
+    /// The connections whose watches or responses wait for memory, oldest first.
+    private final Queue<UnreadResponses> waiting = new ConcurrentLinkedQueue<>();
 
     public LargeResponses(Budgets budgets, int bytesMax) {
         this.bytesMax = bytesMax;
@@ -68,9 +67,9 @@ public final class LargeResponses {
         return true;
     }
 
-    /// Closes stalled connections if watches or streamed responses wait for their memory. Must be called at regular intervals.
+    /// Closes stalled connections if a connection that does read waits for their memory. Must be called at regular intervals.
     public void tick() {
-        if (!waiting.isEmpty()) {
+        if (waiting.stream().anyMatch(waiter -> !waiter.isStalled(STALL_MILLIS))) {
             evictDownTo(bytesMax / 2, null);
         }
         // a waiter that was resumed may have ended without taking memory, and then resumes no other
@@ -109,15 +108,15 @@ public final class LargeResponses {
         repaid.set(true);
     }
 
-    /// Runs a task once, when memory is no longer low or the reserve has been repaid.
-    void whenFree(IntConsumer task) {
+    /// Resumes a connection once, when memory is no longer low or the reserve has been repaid.
+    void whenFree(UnreadResponses connection) {
         bytes.refused();
-        waiting.add(task);
+        waiting.add(connection);
         resumeWaiting();
     }
 
-    void requeue(IntConsumer task) {
-        waiting.add(task);
+    void requeue(UnreadResponses connection) {
+        waiting.add(connection);
     }
 
     /// Runs other connections' tasks, so the caller must not hold a lock.
@@ -128,9 +127,9 @@ public final class LargeResponses {
     }
 
     private void resumeOldest(int countMax) {
-        IntConsumer task = waiting.poll();
-        if (task != null) {
-            task.accept(countMax);
+        UnreadResponses oldest = waiting.poll();
+        if (oldest != null) {
+            oldest.resumeByOthers(countMax);
         }
     }
 

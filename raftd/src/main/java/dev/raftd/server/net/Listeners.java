@@ -36,7 +36,8 @@ public final class Listeners implements AutoCloseable {
     /// TCP's probes find a client whose machine has disappeared within five minutes. Unlike a ping, they need no answer from its process.
     private static final int PROBE_IDLE_SECONDS = 30;
     private static final int PROBE_INTERVAL_SECONDS = 30;
-    private static final long HANDSHAKE_MILLIS = 10_000;
+    /// Includes the wait behind a thousand other handshakes on a cold member.
+    private static final long HANDSHAKE_MILLIS = 30_000;
 
     private final EventLoopGroup loops;
     private final byte[] clearTextResponse;

@@ -42,8 +42,12 @@ public final class ReadProgress {
         progressNanos = nowNanos;
     }
 
+    public boolean hasBacklog() {
+        return backlogBytes > 0;
+    }
+
     /// Whether the client has something to read, but has made no progress for this long.
     public boolean isStalled(long nowNanos, int millis) {
-        return backlogBytes > 0 && nowNanos - progressNanos > TimeUnit.MILLISECONDS.toNanos(millis);
+        return hasBacklog() && nowNanos - progressNanos > TimeUnit.MILLISECONDS.toNanos(millis);
     }
 }

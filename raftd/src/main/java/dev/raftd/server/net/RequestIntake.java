@@ -2,7 +2,6 @@ package dev.raftd.server.net;
 
 import dev.raftd.Invariant;
 import dev.raftd.server.memory.FairQueue;
-import dev.raftd.server.memory.MemoryPlan;
 import io.netty.util.AttributeKey;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -150,7 +149,7 @@ public final class RequestIntake {
                 if (isGranted) {
                     listener.mayStart(ticket);
                 } else {
-                    listener.waitedTooLong(MemoryPlan.Share.REQUESTS.label());
+                    listener.waitedTooLong("requests");
                 }
             });
         }

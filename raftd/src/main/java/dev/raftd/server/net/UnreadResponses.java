@@ -6,9 +6,10 @@ import java.util.Set;
 
 /// Counts the response bytes that the client of one connection has not read yet. Thread-safe.
 ///
-/// The first [LargeResponses#unsharedBytes] count only for this connection. Bytes beyond that also count towards the limit of [LargeResponses], which
-/// all connections share. Watch events and streamed responses can wait, so they pause at half of that limit and leave the rest to the others.
-/// A connection that holds no shared memory can then still borrow from a small reserve, so that slow clients do not stop its watches.
+/// The first [LargeResponses#unsharedBytes] count only for this connection. Bytes beyond that also count towards the limit of
+/// [LargeResponses], which all connections share. Watch events and streamed responses can wait, so they pause at half of that limit and
+/// leave the rest to the others. A connection that holds no shared memory can then still borrow from a small reserve, so that slow clients
+/// do not stop its watches.
 public final class UnreadResponses {
     /// A response of this size takes less memory than waiting would.
     private static final int TINY_BYTES = 1 << 10;
@@ -83,7 +84,7 @@ public final class UnreadResponses {
             }
             waitsForOthers = true;
         }
-        allConnections.whenFree(this::resumeByOthers);
+        allConnections.whenFree(this);
         return false;
     }
 
@@ -130,7 +131,7 @@ public final class UnreadResponses {
         }
     }
 
-    private void resumeByOthers(int countMax) {
+    void resumeByOthers(int countMax) {
         resumeWaiting(true, countMax);
     }
 
@@ -146,7 +147,7 @@ public final class UnreadResponses {
             waitsForOthers |= hasMore;
         }
         if (hasMore) {
-            allConnections.requeue(this::resumeByOthers);
+            allConnections.requeue(this);
         }
         tasks.forEach(Runnable::run);
     }

@@ -18,7 +18,7 @@ public record WatchEvent(KeyVersion version, @Nullable KeyVersion previous) {
         return bytes;
     }
 
-    int sizeBytes() {
+    public int sizeBytes() {
         return version.size() + (previous == null ? 0 : previous.size());
     }
 }

@@ -22,7 +22,7 @@ public final class WatchMemory {
 
     public WatchMemory(Budgets budgets) {
         clients = budgets.clients();
-        bytes = budgets.bytes(MemoryPlan.Share.WATCHES.label(), clients.budget().max());
+        bytes = budgets.bytes("watches", clients.budget().max());
         largeKeys = budgets.bytes("large_watch_keys", budgets.plan().bytes(MemoryPlan.Share.WATCHES) / 2);
     }
 

@@ -50,13 +50,14 @@ final class LoginPoolTest {
 
     @Test
     void aFloodLosesItsOldestTasksAndDelaysAnotherSourceByOne() throws InterruptedException {
-        for (int i = 0; i <= LoginPool.SOURCE_TASKS_MAX; i++) {
+        for (int i = 0; i < LoginPool.TASKS_MAX; i++) {
             submit("flood", i);
         }
+        assertThat(results).as("a fleet behind one address may fill the pool").isEmpty();
         assertThat(List.of(pool.isBusy("flood"), pool.isBusy("other"))).containsExactly(true, false);
         submit("other", 0);
 
-        assertThat(run(4)).containsExactly("rejected flood0", "flood512", "other0", "flood511");
+        assertThat(run(4)).containsExactly("rejected flood0", "flood4095", "other0", "flood4094");
     }
 
     @Test
@@ -83,7 +84,7 @@ final class LoginPoolTest {
     @Test
     void floodsThatFillThePoolMakeRoomForANewSource() {
         for (int i = 0; i < LoginPool.TASKS_MAX; i++) {
-            submit("flood " + i / LoginPool.SOURCE_TASKS_MAX + ".", i);
+            submit("flood " + i / 512 + ".", i);
         }
         assertThat(pool.isBusy("late")).isFalse();
         submit("late", 0);

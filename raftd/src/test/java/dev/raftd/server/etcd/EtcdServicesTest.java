@@ -480,14 +480,13 @@ final class EtcdServicesTest {
             call.pause().request(EtcdApi.SnapshotRequest.newBuilder());
             call.next(EtcdApi.SnapshotResponse.class);
         }
-        assertThat(open("etcdserverpb.Maintenance/Snapshot").request(EtcdApi.SnapshotRequest.newBuilder()).end().code())
-                .isEqualTo(GrpcStatus.GrpcCode.RESOURCE_EXHAUSTED);
+        TestCall next = open("etcdserverpb.Maintenance/Snapshot").request(EtcdApi.SnapshotRequest.newBuilder());
+        assertThat(next.pending()).isZero();
+        assertThat(requests.openViews()).as("the third one waits without a view").isEqualTo(2);
         for (TestCall call : stalled) {
             call.cancel();
             call.skipToEnd();
         }
-        assertThat(requests.openViews()).isZero();
-        TestCall next = open("etcdserverpb.Maintenance/Snapshot").request(EtcdApi.SnapshotRequest.newBuilder());
         while (next.next(EtcdApi.SnapshotResponse.class).getRemainingBytes() > 0) {
             // skip to the checksum
         }

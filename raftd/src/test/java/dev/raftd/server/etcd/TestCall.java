@@ -45,7 +45,7 @@ final class TestCall implements GrpcCall {
     private final Set<String> metadata;
     private @Nullable GrpcHandler handler;
     private volatile boolean reads = true;
-    private final RequestMemory memory = new RequestMemory(new Budget(Long.MAX_VALUE), Duration.ZERO);
+    private final RequestMemory memory = new RequestMemory(new Budget(1L << 40), Duration.ZERO);
     private final UnreadResponses unread = new UnreadResponses(new LargeResponses(new Budgets(MemoryPlan.of(1 << 30)), 64 << 20), () -> {});
     private volatile @Nullable StreamedResponse streamed;
     /// The bytes of an incomplete streamed message.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.raftd.server.etcd.EtcdApi.WatchResponse;
+import dev.raftd.server.gate.Gate;
 import dev.raftd.server.http.FakeRequests;
 import dev.raftd.server.memory.MemoryPlan;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Watches, locks and elections share a memory limit, which is about 32 MiB here.
+/// Watches, locks and elections share a memory limit, which is about 60 MiB here, as beside a full store.
 @Timeout(120)
 final class WatchMemoryTest {
     private static final ByteString SMALL = ByteString.copyFromUtf8("k");
@@ -23,7 +24,9 @@ final class WatchMemoryTest {
 
     private EtcdServices smallMember() {
         requests.plan = MemoryPlan.of(MemoryPlan.HEAP_BYTES_MIN);
-        return requests.etcd(1);
+        Gate gate = requests.gate(1);
+        gate.budgets().clients().resize(requests.plan.clientBytes(Long.MAX_VALUE));
+        return requests.etcd(gate, 1, false, _ -> -1);
     }
 
     private TestCall open(String method) {
@@ -60,7 +63,7 @@ final class WatchMemoryTest {
     @Tag("full")
     @Tag("gate")
     void smallWatchesCountUntilTheirStreamEnds() throws InterruptedException {
-        createUntilRefused(SMALL, 50_000);
+        createUntilRefused(SMALL, 100_000);
         stream.cancel();
         stream.pending();
         CompletableFuture.runAsync(() -> {}, requests.watches::execute).join();

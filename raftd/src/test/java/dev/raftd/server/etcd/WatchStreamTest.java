@@ -373,17 +373,28 @@ final class WatchStreamTest {
         }
         client.reads = false;
         create(watch("a").setStartRevision(2));
-        assertLimitedUntilTheClientReads(200, 17 << 20);
+        assertLimitedUntilTheClientReads(200, 4 << 20);
+    }
+
+    @Test
+    void aHistoryIsSentInResponsesThatClientsAcceptByDefault() {
+        for (int i = 0; i < 2_000; i++) {
+            put("a", "x".repeat(3_000));
+        }
+        create(watch("a").setStartRevision(1).setPrevKv(true));
+        assertThat(client.received).allMatch(response -> response.getSerializedSize() < 4 << 20);
+        assertThat(client.received.stream().mapToInt(WatchResponse::getEventsCount).sum()).isEqualTo(2_000);
     }
 
     /// etcd's tests of fragments expect this.
     @Test
-    void aHistoryOfTenMebibytesIsSentInOneResponse() {
+    void theFragmentsOfAHistoryOfTenMebibytesFormOneResponse() {
         for (int i = 0; i < 10; i++) {
             put("a", "x".repeat(1 << 20));
         }
-        create(watch("a").setStartRevision(1));
-        assertThat(client.received).extracting(WatchResponse::getEventsCount).containsExactly(0, 10);
+        create(watch("a").setStartRevision(1).setFragment(true));
+        assertThat(client.received.stream().skip(1).filter(response -> !response.getFragment())).containsExactly(client.received.getLast());
+        assertThat(client.received.stream().mapToInt(WatchResponse::getEventsCount).sum()).isEqualTo(10);
     }
 
     @Test
@@ -404,7 +415,7 @@ final class WatchStreamTest {
     @Test
     void theHeaderOfOldEventsDoesNotCoverLaterOnes() {
         for (int i = 0; i < 4; i++) {
-            put("a", "x".repeat(9 << 20));
+            put("a", "x".repeat(1 << 20));
         }
         create(watch("a").setStartRevision(2));
         assertThat(client.received).extracting(r -> r.getHeader().getRevision()).containsExactly(5L, 3L, 5L);
@@ -454,14 +465,15 @@ final class WatchStreamTest {
         run();
         assertThat(client.received.stream().filter(r -> r.getWatchId() == 0)).singleElement()
                 .satisfies(r -> assertThat(r.getEventsCount()).isEqualTo(5));
-        assertThat(client.received.stream().filter(r -> r.getWatchId() == 1).map(WatchResponse::getFragment)).containsExactly(true, false);
+        assertThat(client.received.stream().filter(r -> r.getWatchId() == 1).map(WatchResponse::getFragment)).containsExactly(true, true,
+                false);
         assertThat(client.received.stream().filter(r -> r.getWatchId() == 1).mapToInt(WatchResponse::getEventsCount).sum()).isEqualTo(5);
     }
 
     @Test
     void aClientCanJoinTheFragmentsOfSeveralRevisions() {
         put("k", "1");
-        putTogether(4, "x".repeat(600_000));
+        putTogether(4, "x".repeat(500_000));
         ByteString end = ByteString.copyFromUtf8("l");
         create(watch("k").setRangeEnd(end).setStartRevision(1).setFragment(true));
         create(watch("k").setRangeEnd(end).setStartRevision(1));

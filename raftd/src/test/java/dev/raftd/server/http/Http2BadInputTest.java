@@ -28,6 +28,7 @@ import dev.raftd.server.etcd.EtcdApi.TxnRequest;
 import dev.raftd.server.grpc.GrpcMethod;
 import dev.raftd.server.grpc.GrpcStatus;
 import dev.raftd.server.http.RawHttp2Client.Frame;
+import dev.raftd.server.memory.Budget;
 import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.net.HttpConfig.ClientTimeouts;
 import dev.raftd.server.net.HttpConfig.Connections;
@@ -37,7 +38,6 @@ import dev.raftd.server.net.HttpConfig.RequestSizes;
 import dev.raftd.server.net.HttpConfig.Times;
 import io.netty.handler.codec.http2.Http2Error;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -138,10 +138,10 @@ final class Http2BadInputTest {
         }
     }
 
-    /// Opens calls that stay open on the streams 1, 3, 5 and so on.
+    /// Opens unary calls without a request on the streams 1, 3, 5 and so on.
     private static void openCalls(RawHttp2Client client, int count) throws IOException {
         client.send(frame(SETTINGS, ACK, 0, new byte[0]));
-        client.send(join(IntStream.range(0, count).mapToObj(i -> frame(HEADERS, END_HEADERS, 2 * i + 1, call(SILENT)))
+        client.send(join(IntStream.range(0, count).mapToObj(i -> frame(HEADERS, END_HEADERS, 2 * i + 1, call(ECHO)))
                 .toArray(byte[][]::new)));
         assertThat(client.send(frame(PING, 0, 0, new byte[8])).await(f -> f.type() == PING || f.type() == RST_STREAM))
                 .extracting(Frame::type).isEqualTo(PING);
@@ -165,20 +165,16 @@ final class Http2BadInputTest {
     }
 
     @Test
-    void callsAboveTheLimitOfTheMemberAreRefusedUntilOneEnds() throws IOException {
-        List<RawHttp2Client> full = new ArrayList<>();
-        try (RawHttp2Client client = new RawHttp2Client(port)) {
-            for (int left = (int) server.context.gate().budgets().named("calls").max(); left > 0; left -= 10_000) {
-                full.add(new RawHttp2Client(port));
-                openCalls(full.getLast(), Math.min(left, 10_000));
-            }
-            assertRefused(client, 1);
-            full.getFirst().send(frame(RST_STREAM, 0, 1, new byte[4])).send(frame(PING, 0, 0, new byte[8])).await(PING);
-            assertStatus(client.send(echo(3)), 3, 0);
-        } finally {
-            for (RawHttp2Client client : full) {
-                client.close();
-            }
+    void aBusyConnectionIsRefusedBeforeTheMemberIsFull() throws IOException {
+        Budget clients = server.context.gate().budgets().named("clients");
+        long usedBytes = clients.max() / 100 * 95;
+        try (RawHttp2Client busy = new RawHttp2Client(port)) {
+            openCalls(busy, 100);
+            clients.acquireAnyway(usedBytes);
+            assertRefused(busy, 201);
+            assertOthersAreServed();
+            clients.release(usedBytes);
+            assertStatus(busy.send(echo(203)), 203, 0);
         }
     }
 
@@ -270,32 +266,16 @@ final class Http2BadInputTest {
         assertFloodEnds(frame(HEADERS, END_HEADERS, 1, call(SILENT)), repeat(frame(DATA, 0, 1, new byte[0]), 1_000), 11);
     }
 
+    /// etcd's Go client ends each short watch and each single renewal with a reset.
     @Test
-    void tooManyImmediateResetsCloseTheConnection() throws IOException {
+    void aClientCanCancelAnyNumberOfCalls() throws IOException {
         try (RawHttp2Client client = new RawHttp2Client(port)) {
-            byte[][] calls = new byte[20_000][];
+            byte[][] calls = new byte[50_000][];
             for (int i = 0; i < calls.length; i++) {
                 int stream = 2 * i + 1;
                 calls[i] = join(frame(HEADERS, END_HEADERS, stream, call(SILENT)), frame(RST_STREAM, 0, stream, new byte[]{0, 0, 0, 8}));
             }
-            client.send(join(calls));
-            assertOthersAreServed();
-            assertClosed(client);
-        }
-    }
-
-    @Test
-    void aClientCanCancelThousandsOfCalls() throws IOException {
-        try (RawHttp2Client client = new RawHttp2Client(port)) {
-            int calls = 5_000;
-            byte[][] opened = new byte[calls][];
-            byte[][] resets = new byte[calls][];
-            for (int i = 0; i < calls; i++) {
-                opened[i] = frame(HEADERS, END_HEADERS, 2 * i + 1, call(SILENT));
-                resets[i] = frame(RST_STREAM, 0, 2 * i + 1, new byte[]{0, 0, 0, 8});
-            }
-            client.send(join(opened)).send(join(resets));
-            assertStatus(client.send(echo(2 * calls + 1)), 2 * calls + 1, 0);
+            assertStatus(client.send(join(calls)).send(echo(2 * calls.length + 1)), 2 * calls.length + 1, 0);
         }
     }
 
@@ -396,7 +376,7 @@ final class Http2BadInputTest {
     @Test
     void incompleteMessagesShareAMemoryLimit() throws IOException {
         try (RawHttp2Client client = new RawHttp2Client(port)) {
-            int streams = BUFFERED_BYTES_MAX / 512_000 + 1;
+            int streams = 2 * BUFFERED_BYTES_MAX / 512_000 + 1;
             for (int s = 0; s < streams; s++) {
                 int stream = 2 * s + 1;
                 client.send(join(frame(HEADERS, END_HEADERS, stream, call(SILENT)), frame(DATA, 0, stream, message(0, 2 << 20))));
@@ -413,7 +393,7 @@ final class Http2BadInputTest {
     void unaryRequestsThatTheClientDoesNotEndShareAMemoryLimit() throws IOException {
         byte[] request = KeyValue.newBuilder().setValue(ByteString.copyFrom(new byte[16_000])).build().toByteArray();
         try (RawHttp2Client client = new RawHttp2Client(port)) {
-            for (int i = 0; i < BUFFERED_BYTES_MAX / 16_000 + 10; i++) {
+            for (int i = 0; i < 2 * BUFFERED_BYTES_MAX / 16_000 + 10; i++) {
                 client.send(join(frame(HEADERS, END_HEADERS, 2 * i + 1, call(ECHO)),
                         frame(DATA, 0, 2 * i + 1, message(0, request.length, request))));
             }

@@ -77,17 +77,18 @@ class LargeResponsesTest extends ServerTest {
 
     @Test
     void incompleteRequestBodiesShareAMemoryLimit() throws Exception {
+        budget("incomplete_requests").acquireAnyway(5 << 20);
         for (int round = 0; round < 3; round++) {
             RawClient.Response refused = ask("PUT /v1/kv/a", "x".repeat(6 << 20));
             assertThat(refused.status()).isEqualTo(503);
-            assertThat(refused.body()).contains("overloaded", "incomplete request bodies already take 5242880 bytes, which is the limit");
+            assertThat(refused.body()).contains("overloaded", "incomplete request bodies already take 10485760 bytes, which is the limit");
             assertThat(ask("PUT /v1/kv/a", "x".repeat(4 << 20)).body()).as("this body fits").contains("malformed_json");
         }
     }
 
     @Test
     void incompleteBodiesDoNotBlockSmallWritesOfOtherClients() throws Exception {
-        budget("incomplete_requests").acquireAnyway(5 << 20);
+        budget("incomplete_requests").acquireAnyway(10 << 20);
         assertThat(ask("PUT /v1/kv/b", "x".repeat(1 << 20)).status()).isEqualTo(503);
         assertThat(ask("PUT /v1/kv/b", "{\"value\":\"1\"}").status()).isEqualTo(200);
     }

@@ -6,17 +6,21 @@ import static dev.raftd.server.http.RawHttp2Client.END_STREAM;
 import static dev.raftd.server.http.RawHttp2Client.HEADERS;
 import static dev.raftd.server.http.RawHttp2Client.frame;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.server.Eventually;
 import dev.raftd.server.etcd.EtcdApi;
 import dev.raftd.server.grpc.GrpcStatus;
 import dev.raftd.server.kv.Command;
+import dev.raftd.server.memory.Budget;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.transport.TestPeer;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,8 +100,24 @@ final class LeaderChangeTest extends ServerTest {
             for (int i = 0; i < 1_500; i++) {
                 client.send(frame(DATA, 0, 1, RawHttp2Client.message(0, request.length, request)));
             }
-            assertThat(client.await(RawHttp2Client.RST_STREAM).errorCode()).as("FLOW_CONTROL_ERROR").isEqualTo(3);
+            assertThat(client.end(1).grpcStatus()).as("RESOURCE_EXHAUSTED").isEqualTo(8);
         }
+    }
+
+    @Test
+    void aRenewalWaitsForMemoryAndThenGoesToTheNewLeader() throws IOException {
+        thirdRequests.write(new Command.GrantLease(7, 61), null, _ -> {});
+        Budget.Claim all = budget("forwards").tryClaim(Long.MAX_VALUE);
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            keepAlive(client, 7);
+            Eventually.until(() -> budget("forwards").refusals() > 0);
+            requests.leaderUrl = thirdPeerPort.url();
+            requests.leader = 3;
+            all.release();
+            assertThat(renewal(client).getTTL()).isEqualTo(61);
+        }
+        stopped.setSoTimeout(1);
+        assertThatThrownBy(stopped::accept).as("the former leader was not asked").isInstanceOf(SocketTimeoutException.class);
     }
 
     private static void keepAlive(RawHttp2Client client, int... leases) throws IOException {

@@ -43,7 +43,7 @@ final class RequestMemoryTest extends ServerTest {
 
     @BeforeEach
     void leaveLittleMemoryForRequests() {
-        budget("requests").acquireAnyway(budget("requests").max() - BUFFERED_BYTES_MAX);
+        budget("requests").acquireAnyway(budget("requests").max() / 3 * 2 - BUFFERED_BYTES_MAX);
     }
 
     private static byte[] request(int stream, String method, MessageLite.Builder request) {
@@ -61,14 +61,6 @@ final class RequestMemoryTest extends ServerTest {
         assertThat(client.send(frame(PING, 0, 0, new byte[8])).await(PING)).isNotNull();
     }
 
-    private void answerAll(RawHttp2Client client) throws IOException {
-        requests.delaysResponses = false;
-        for (Runnable answer = requests.delayed.poll(); answer != null; answer = requests.delayed.poll()) {
-            answer.run();
-        }
-        sync(client);
-    }
-
     /// Sends and cancels calls, which the member does not answer.
     private void fill(RawHttp2Client client, String method, MessageLite.Builder request) throws IOException {
         requests.delaysResponses = true;
@@ -81,19 +73,27 @@ final class RequestMemoryTest extends ServerTest {
 
     @Test
     void largeRequestsCountUntilTheyAreAnsweredEvenIfTheyAreCancelled() throws IOException {
-        try (RawHttp2Client client = new RawHttp2Client(port)) {
+        try (RawHttp2Client client = new RawHttp2Client(port); RawClient own = new RawClient(port)) {
             fill(client, "KV/Range", LARGE_RANGE);
             requests.delaysResponses = false;
-            assertThat(client.send(request(9_001, "KV/Range", LARGE_RANGE)).end(9_001)).extracting(Frame::grpcStatus).isEqualTo(8);
-            String large = "{\"value\":\"" + "x".repeat(20_000) + "\"}";
-            assertThat(ask("PUT /v1/kv/a", large).status()).isEqualTo(503);
-            assertThat(ask("POST /v3/kv/range", "{\"key\":\"" + "x".repeat(40_000) + "\"}").status()).isEqualTo(429);
+            long waited = budget("requests").refusals();
+            client.send(request(9_001, "KV/Range", LARGE_RANGE));
+            own.send(RawClient.request("PUT /v1/kv/a", "{\"value\":\"" + "x".repeat(20_000) + "\"}"));
+            Eventually.until(() -> budget("requests").refusals() == waited + 2);
             assertThat(ask("POST /v3/kv/range", "{\"key\":\"aw==\"}").status()).as("small requests are served").isEqualTo(200);
-            answerAll(client);
-            assertThat(client.send(request(9_003, "KV/Range", LARGE_RANGE)).end(9_003)).extracting(Frame::grpcStatus).isEqualTo(0);
-            for (int i = 0; i < 100; i++) {
-                assertThat(ask("PUT /v1/kv/a", large).status()).isEqualTo(200);
-            }
+            requests.delayed.forEach(Runnable::run);
+            assertThat(client.end(9_001)).extracting(Frame::grpcStatus).isEqualTo(0);
+            assertThat(own.response().status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aTransactionThatHasStartedIsNotRefusedForItsOperations() throws IOException {
+        byte[] txn = request(1, "KV/Txn", EtcdApi.TxnRequest.newBuilder()
+                .addAllCompare(Collections.nCopies(128, EtcdApi.Compare.newBuilder().setKey(KEY).build())));
+        budget("requests").acquireAnyway(budget("requests").max() - budget("requests").used());
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            assertThat(client.send(txn).end(1).grpcStatus()).isZero();
         }
     }
 
@@ -162,11 +162,11 @@ final class RequestMemoryTest extends ServerTest {
         byte[] add = EtcdApi.MemberAddRequest.newBuilder().addPeerURLs("x".repeat(16_000)).build().toByteArray();
         requests.leader = 1;
         try (RawHttp2Client client = new RawHttp2Client(port)) {
-            for (int stream = 1; stream < 100; stream += 2) {
+            for (int stream = 1; stream < 200; stream += 2) {
                 client.send(join(frame(HEADERS, END_HEADERS, stream, call("/etcdserverpb.Cluster/MemberAdd")),
                         frame(DATA, 0, stream, message(0, add.length, add))));
             }
-            assertThat(client.end(99)).extracting(Frame::grpcStatus).isEqualTo(8);
+            assertThat(client.end(199)).extracting(Frame::grpcStatus).isEqualTo(8);
         }
     }
 
@@ -184,11 +184,5 @@ final class RequestMemoryTest extends ServerTest {
             assertThat(http.response().status()).isEqualTo(200);
             assertThat(grpc.await(f -> f.type() == DATA || f.grpcStatus() > 0).type()).isEqualTo(DATA);
         }
-    }
-
-    @Test
-    void aLongKeyInThePathCounts() throws IOException {
-        budget("requests").acquireAnyway(BUFFERED_BYTES_MAX);
-        assertThat(ask("DELETE /v1/kv/" + "k".repeat(2_000)).body()).contains("overloaded");
     }
 }

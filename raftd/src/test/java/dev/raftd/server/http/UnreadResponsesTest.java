@@ -184,6 +184,22 @@ final class UnreadResponsesTest extends ServerTest {
     }
 
     @Test
+    void aStalledConnectionIsNotClosedForItsOwnResponses() {
+        Budgets budgets = new Budgets(requests.plan);
+        LargeResponses all = new LargeResponses(budgets, BYTES_MAX);
+        CompletableFuture<Boolean> closed = new CompletableFuture<>();
+        UnreadResponses stalled = new UnreadResponses(all, () -> closed.complete(true));
+        stalled.add(BYTES_MAX);
+        stalled.progress().queued(BYTES_MAX, System.nanoTime() - 2_000_000L * LargeResponses.STALL_MILLIS);
+        assertThat(stalled.addOrWait(BYTES_MAX, () -> {})).isFalse();
+        all.tick();
+        assertThat(closed).isNotDone();
+        assertThat(new UnreadResponses(all, () -> {}).addOrWait(BYTES_MAX, () -> {})).isFalse();
+        all.tick();
+        assertThat(closed).isDone();
+    }
+
+    @Test
     @Tag("full")
     @Tag("gate")
     void aStalledConnectionIsClosedOnlyIfThatMakesRoomForAnother() {

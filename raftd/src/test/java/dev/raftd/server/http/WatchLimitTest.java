@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// `/v1/watch` counts towards the memory limit of watches, which is 16 MiB here.
+/// `/v1/watch` counts towards the memory limit of watches.
 final class WatchLimitTest extends ServerTest {
     @Test
     void watchesAboveTheMemoryLimitAreRejected() throws IOException {
-        budget("watches").acquireAnyway(budget("watches").max() / 2 - 200_000);
+        budget("large_watch_keys").acquireAnyway(budget("large_watch_keys").max() - 200_000);
         List<RawClient> clients = new ArrayList<>();
         try {
             String head = "";

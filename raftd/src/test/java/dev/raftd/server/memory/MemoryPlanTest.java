@@ -45,8 +45,18 @@ final class MemoryPlanTest {
 
     @Test
     void theLimitOnConnectionsFollowsTheHeap() {
-        assertThat(MemoryPlan.defaultConnectionsMax(400 << 20)).isEqualTo(1_600);
-        assertThat(MemoryPlan.defaultConnectionsMax(4L << 30)).isEqualTo(8_192);
+        assertThat(MemoryPlan.defaultConnectionsMax(400 << 20)).isEqualTo(17_066);
+        assertThat(MemoryPlan.defaultConnectionsMax(4L << 30)).isEqualTo(65_536);
+    }
+
+    @Test
+    void clientsBorrowWhatTheStoreDoesNotUse() {
+        MemoryPlan plan = MemoryPlan.of(512 << 20);
+        long own = plan.bytes(MemoryPlan.Share.CONNECTIONS) + plan.bytes(MemoryPlan.Share.CALLS) + plan.bytes(MemoryPlan.Share.WATCHES);
+        long ofStore = plan.bytes(MemoryPlan.Share.STORE) + plan.bytes(MemoryPlan.Share.SPARE_STORE)
+                + plan.bytes(MemoryPlan.Share.REPEATED_WRITES);
+        assertThat(plan.clientBytes(1_000)).isEqualTo(own + ofStore - 1_000);
+        assertThat(plan.clientBytes(2 * ofStore)).isEqualTo(own);
     }
 
     @Test

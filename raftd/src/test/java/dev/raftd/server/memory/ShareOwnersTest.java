@@ -14,9 +14,10 @@ import org.junit.jupiter.api.Test;
 
 /// Two parts that each read the size of a share would each use all of it.
 final class ShareOwnersTest {
-    /// The plan computes these from the limit of their owner, so nothing may take a limit from them.
+    /// The plan computes these from the limit of their owner, or adds them to the memory of clients, so nothing may take a limit
+    /// from them.
     private static final Set<Share> SIZED_BY_OWNER = EnumSet.of(Share.RUNTIME, Share.STORE, Share.REPEATED_WRITES, Share.JOURNEYS,
-            Share.CONNECTIONS);
+            Share.CONNECTIONS, Share.CALLS);
 
     @Test
     @Tag("full")
@@ -32,6 +33,7 @@ final class ShareOwnersTest {
 
     private static boolean definesThePlan(JavaFieldAccess access) {
         JavaClass origin = access.getOriginOwner();
-        return origin.isEquivalentTo(Share.class) || (origin.isEquivalentTo(MemoryPlan.class) && access.getOrigin().isConstructor());
+        boolean isPlan = access.getOrigin().isConstructor() || access.getOrigin().getName().equals("clientBytes");
+        return origin.isEquivalentTo(Share.class) || (origin.isEquivalentTo(MemoryPlan.class) && isPlan);
     }
 }

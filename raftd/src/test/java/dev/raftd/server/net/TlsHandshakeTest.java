@@ -8,6 +8,7 @@ import dev.raftd.server.tls.PortTls;
 import dev.raftd.server.tls.TestPki;
 import dev.raftd.server.tls.TlsSettings;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -23,6 +24,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -162,6 +165,22 @@ final class TlsHandshakeTest {
                 socket.close();
             }
         }
+    }
+
+    @Test
+    void aBurstBeyondTheLimitWaitsInsteadOfEvictingHandshakes() {
+        AtomicInteger changes = new AtomicInteger();
+        PendingHandshakes pending = new PendingHandshakes(changes::incrementAndGet);
+        List<EmbeddedChannel> burst = Stream.generate(EmbeddedChannel::new).limit(PendingHandshakes.COUNT_MAX + 10).toList();
+        for (EmbeddedChannel channel : burst) {
+            pending.progressed();
+            pending.add("10.0.0.1", channel);
+        }
+        assertThat(pending.isPaused()).isTrue();
+        assertThat(burst).allMatch(EmbeddedChannel::isOpen);
+        burst.subList(0, 11).forEach(channel -> pending.remove("10.0.0.1", channel));
+        assertThat(pending.isPaused()).isFalse();
+        assertThat(changes).hasValue(2);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static dev.raftd.server.replica.TestCluster.failure;
 import static dev.raftd.server.replica.TestCluster.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Outcome;
 import dev.raftd.journey.Stage;
 import dev.raftd.raft.StepResult;
@@ -143,8 +144,36 @@ class ProposalsTest {
         proposals.propose(entries -> {
             sizes.add(entries.size());
             return new StepResult.Forwarded(2);
-        }, () -> false, 0);
+        }, () -> false, Long.MAX_VALUE);
         assertThat(sizes).containsExactly(1, 1, 1);
+    }
+
+    private void forwardWithin(long windowBytes) {
+        proposals.propose(_ -> new StepResult.Forwarded(2), () -> false, windowBytes);
+    }
+
+    /// A leader drops the forwarded writes beyond its limit without an answer.
+    @Test
+    void writesBeyondTheWindowWaitForTheAnswerToAnEarlierOne() {
+        add(2 << 20);
+        add(2 << 20);
+        forwardWithin(3 << 20);
+        assertThat(proposals.heldCount()).isEqualTo(1);
+        assertThat(proposals.takeWindowOpened()).isFalse();
+        proposals.applied(new Entry(3, 9), new ApplyResult.Repeated(new ProposalOrigin(1, 77, 2)));
+        assertThat(proposals.takeWindowOpened()).isTrue();
+        forwardWithin(3 << 20);
+        assertThat(proposals.heldCount()).isZero();
+    }
+
+    @Test
+    void aWriteThatNeverEnteredTheWindowIsNotApplied() {
+        PendingReply<CommandResult> held = add(4 << 20);
+        forwardWithin(3 << 20);
+        proposals.ticked(51, 2);
+        assertThat(failure(held.answer()).outcome()).isEqualTo(Outcome.NOT_APPLIED);
+        assertThat(failure(held.answer()).code()).isEqualTo(ErrorCode.OVERLOADED);
+        assertThat(failure(write.answer()).outcome()).isEqualTo(Outcome.UNKNOWN);
     }
 
     @Test
