@@ -1,6 +1,7 @@
 package dev.raftd.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -21,8 +22,11 @@ import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.support.CloseableClient;
 import io.grpc.stub.StreamObserver;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -35,6 +39,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// jetcd, the Java client of etcd, with a cluster of three raftd members.
 @Timeout(900)
@@ -83,6 +89,22 @@ final class JetcdIT {
         T value = queue.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         assertThat(value).isNotNull();
         return value;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.8.5", "0.8.6"})
+    void oneConnectionOpensAndClosesWatchesAndRenewsAsFastAsItCan(String version, @TempDir Path own) throws Exception {
+        String classPath = System.getProperty("java.class.path");
+        if (!classPath.contains("jetcd-core-" + version)) {
+            Path jars = Path.of(System.getProperty("top.dir"), "target", "tools", "jetcd-" + version);
+            assumeTrue(Files.isDirectory(jars), "jetcd " + version + " is not installed; run .ci/install-tools");
+            classPath = jars + "/*:" + classPath;
+        }
+        try (RealCluster alone = new RealCluster(own, 1, Map.of("RAFTD_JAVA_OPTS", "-Xmx512m"), "--request-timeout", "60s")) {
+            Dist.Result churn = Dist.run("", List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx2g", "-cp",
+                    classPath, JetcdChurn.class.getName(), alone.awaitLeader().clientUrl), Duration.ofMinutes(10));
+            assertThat(churn.out()).as(churn.err()).isEqualTo("100000 watches completed, errors: []\n");
+        }
     }
 
     @Test

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A client for one server, with grpc-java.
 public final class EtcdClient implements AutoCloseable {
-    private static final MethodDescriptor<EtcdApi.WatchRequest, EtcdApi.WatchResponse> WATCH = MethodDescriptor.<EtcdApi.WatchRequest, EtcdApi.WatchResponse>newBuilder()
+    static final MethodDescriptor<EtcdApi.WatchRequest, EtcdApi.WatchResponse> WATCH = MethodDescriptor.<EtcdApi.WatchRequest, EtcdApi.WatchResponse>newBuilder()
             .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
             .setFullMethodName("etcdserverpb.Watch/Watch")
             .setRequestMarshaller(ProtoUtils.marshaller(EtcdApi.WatchRequest.getDefaultInstance()))

@@ -8,6 +8,7 @@
 /// 2. No other package derives a limit from the size of the heap.
 /// 3. Every [Budget] of a member is known to its [Budgets], and so has metrics.
 /// 4. Each share has one owner. Parts that need the same share borrow from its [Budget], or from the [SpareStore].
+/// 5. What ends by itself waits for its turn in a [FairQueue]. What may stay for ever is refused by [ClientMemory], heaviest client first.
 ///
 /// Threads: [MemoryPlan] is immutable; the other classes are thread-safe.
 @NullMarked

@@ -8,6 +8,7 @@
 /// 1. A listener has a [ListenerRole], and serves only the routes of that role.
 /// 2. An event loop never waits, and never encodes a large response. A [StreamedResponse] holds one chunk, whatever its total size.
 /// 3. [ReadProgress] alone decides whether a client has stopped reading. Such a client loses its connection when others need its memory.
+/// 4. A request that finds no memory waits in its connection's [RequestIntake], and mostly in its client.
 ///
 /// Threads: handlers are confined to their event loop. Streamed responses run on virtual threads, of which the [ReadPool] lets only a few
 /// work at a time. The limits are thread-safe.
