@@ -59,7 +59,8 @@ public final class CopyImport {
     }
 
     /// Whether a data directory certainly holds a cluster that never was a copy. Changes nothing, and reads the data only if the directory's
-    /// version is too low for a copy: a joining member raises it a moment after it has received its first snapshot.
+    /// version is too low for a copy: a joining member raises it a moment after it has received its first snapshot. An ordinary
+    /// cluster at [FormatLevel#FREE_TOMBSTONES] has a higher version, so the start recognizes it only after loading the store.
     public static boolean holdsOrdinaryCluster(Disk root) {
         int version = DataDir.versionOf(root);
         if (version == 0 || version >= FormatLevel.directoryVersion(FormatLevel.FOLLOW)) {

@@ -93,7 +93,7 @@ final class StoreUpkeep {
             parts.instruments().alarms().raise(new Alarm(STORE_FULL, "the NOSPACE alarm is active, so puts are rejected",
                     "resolve " + CORRUPT + " first, because disarming clears both alarms at once"));
         } else if (store.spaceAlarm()) {
-            boolean hasSpace = 2 * store.usage().bytes() < store.quotaBytes();
+            boolean hasSpace = 2 * store.countedBytes() < store.quotaBytes();
             parts.instruments().alarms().raise(new Alarm(STORE_FULL, "the NOSPACE alarm is active, so puts are rejected",
                     (hasSpace ? "less than half of the quota is used, so" : "delete keys and compact, or raise the quota; then")
                             + " clear the alarm: raftctl alarm disarm"));

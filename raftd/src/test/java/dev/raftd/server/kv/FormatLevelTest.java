@@ -4,9 +4,12 @@ import static dev.raftd.server.kv.StoreDriver.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.raftd.api.Bytes;
 import dev.raftd.backup.BackupException;
 import dev.raftd.backup.StoreTally;
 import dev.raftd.raftpb.CodecException;
+import dev.raftd.raftpb.ConfChange;
+import dev.raftd.raftpb.ConfChangeType;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
 import dev.raftd.server.kv.Command.CheckpointLeases;
@@ -25,7 +28,7 @@ final class FormatLevelTest {
     private final StoreDriver driver = new StoreDriver();
 
     @ParameterizedTest
-    @CsvSource({"0, 1, command format 0", "8, 1, command format 8", "6, 35, command kind 35 in format 6",
+    @CsvSource({"0, 1, command format 0", "9, 1, command format 9", "6, 35, command kind 35 in format 6",
             "7, 40, command kind 40 in format 7",
             "5, 26, command kind 26 in format 5",
             "3, 22, command kind 22 in format 3", "255, 1, command format 255",
@@ -68,9 +71,9 @@ final class FormatLevelTest {
         snapshot[SNAPSHOT_FORMAT_OFFSET]++;
         StoreTally later = new StoreTally();
         later.add(snapshot);
-        assertThatThrownBy(later::requireKnownFormat).hasMessageContaining("format 9");
+        assertThatThrownBy(later::requireKnownFormat).hasMessageContaining("format 10");
         SnapshotDecoder decoder = new SnapshotDecoder();
-        assertThatThrownBy(() -> decoder.add(snapshot)).hasMessageContaining("unsupported snapshot format 9");
+        assertThatThrownBy(() -> decoder.add(snapshot)).hasMessageContaining("unsupported snapshot format 10");
         assertThat(decoder.isNewerFormat()).isTrue();
     }
 
@@ -98,6 +101,50 @@ final class FormatLevelTest {
         imported.lease(2, 600, 0);
         try (StoreView view = new StoreDriver(imported.finish(0)).view()) {
             assertThat(view.leases().stream().map(view.leaseCheckpoints()::remainingSeconds)).containsExactly(20L, 0L);
+        }
+    }
+
+    /// Applies a limit of 10,000 bytes, and deletes 60 keys. Each version and each tombstone takes 100 bytes.
+    private void deleteManyKeys(int level, boolean limitsIndex) {
+        driver.level = level;
+        driver.store.applyConfChange(new Entry(1, 1, EntryType.CONF_CHANGE, new byte[0]),
+                new ConfChange(0, ConfChangeType.ADD_NODE, 1, Bytes.utf8("http://1").array()));
+        Command announce = new Command.Announce(1, "name", "http://c", limitsIndex ? 0 : 10_000, limitsIndex ? 10_000 : 0);
+        driver.store.apply(
+                new Entry(1, 2, EntryType.NORMAL, CommandCodec.encode(new Proposal(new ProposalOrigin(1, 77, 2), null, announce), level)));
+        for (int i = 0; i < 60; i++) {
+            driver.applied(put("%012d".formatted(i), ""));
+        }
+        driver.applied(Write.of(new Operation.Delete(KeyRange.ALL, false)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, STORE_FULL", "true, INDEX_FULL"})
+    void tombstonesCountBelowTheirLevel(boolean limitsIndex, StoreRefusal refusal) {
+        deleteManyKeys(FormatLevel.SWITCH, limitsIndex);
+        StoreState state = driver.store.publish();
+        assertThat(List.of(state.countedBytes(), state.countedIndexBytes())).containsOnly(12_000L);
+        assertThat(state.isFull()).isTrue();
+        assertThat(driver.refusal(put("k", ""))).isEqualTo(refusal);
+
+        driver.level = FormatLevel.FREE_TOMBSTONES;
+        assertThat(driver.refusal(put("k", ""))).as("the command that raises the level").isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, STORE_FULL", "true, INDEX_FULL"})
+    void freeTombstonesLeaveExactlyTheRoomOfTheStoreBeforeTheDeletion(boolean limitsIndex, StoreRefusal refusal) throws CodecException {
+        deleteManyKeys(FormatLevel.FREE_TOMBSTONES, limitsIndex);
+        StoreDriver loaded = new StoreDriver(StoreDriver.decode(StoreDriver.snapshot(driver.store), 7));
+        for (StoreDriver each : List.of(driver, loaded)) {
+            StoreState state = each.store.publish();
+            assertThat(state.usage().bytes()).isEqualTo(12_000);
+            assertThat(List.of(state.countedBytes(), state.countedIndexBytes())).containsOnly(6_000L);
+            assertThat(state.isFull()).isFalse();
+            assertThat(each.refusal(put("k".repeat(4_001 - 88), ""))).isEqualTo(refusal);
+            assertThat(each.refusal(put("k".repeat(4_000 - 88), ""))).isNull();
+            each.apply(new Command.Compact(state.revision()));
+            assertThat(each.store.publish().countedBytes()).isEqualTo(4_000);
         }
     }
 }
