@@ -232,9 +232,9 @@ public final class Gate implements AuthListener, AutoCloseable {
     /// Lends clients the heap that the store does not use. Must be called at regular intervals.
     public void resizeClientMemory() {
         try (StoreView store = requests.store()) {
-            // a snapshot reserves the whole spare store, but is about as large as the store that it replaces
             long indexBytes = store.usage().indexBytes();
-            long spareBytes = Math.min(budgets.spareStore().budget().used(), indexBytes);
+            budgets.spareStore().recordLiveIndex(indexBytes);
+            long spareBytes = budgets.spareStore().heldBytes();
             budgets.clients().resize(budgets.plan().clientBytes(indexBytes + spareBytes + store.rowBytes()));
         }
     }

@@ -55,8 +55,8 @@ final class AutoCompaction {
     /// Steady overwrites reach their bounds again and again, so these leave more room for bursts.
     private static final double OVERWRITTEN_FILL_MAX = 0.8;
     private static final long OVERWRITTEN_BYTES_MAX = 64 << 20;
-    /// Tombstones may take the index this far into the spare store: enough to delete all keys of a store that is 80 % full.
-    private static final double TOMBSTONES_FILL_MAX = 1.6;
+    /// Tombstones may take the index this far into the spare store: enough to delete all keys of a store that spares them.
+    private static final double TOMBSTONES_FILL_MAX = 2 * DELETED_FILL_MAX;
     /// A member that loads a snapshot holds two indexes.
     private static final double TRANSFERRED_FILL_MAX = 1.25;
 

@@ -21,7 +21,7 @@ public record ScratchSpace(Supplier<Disk> directory, long reservedBytes, SpareSt
     void requireHeap(long indexBytes) throws RecoveryException {
         if (!heap.tryResizeReplay(indexBytes)) {
             throw new RecoveryException(RecoveryException.RecoveryFault.NO_ROOM,
-                    "the index of the replayed store needs more than " + (heap.budget().max() >> 20) + " MiB of memory; " + advice);
+                    "the index of the replayed store needs more than " + (heap.replayBytesMax() >> 20) + " MiB of memory; " + advice);
         }
     }
 }

@@ -3,32 +3,43 @@ package dev.raftd.server.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.Capacity;
+import dev.raftd.api.EarlyCompaction;
 import dev.raftd.raftpb.ConfChange;
 import dev.raftd.raftpb.ConfChangeType;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.CommandCodec;
+import dev.raftd.server.kv.FormatLevel;
+import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.KvStore;
+import dev.raftd.server.kv.Operation;
 import dev.raftd.server.kv.Proposal;
 import dev.raftd.server.kv.ProposalOrigin;
+import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.Write;
+import dev.raftd.server.replica.AutoCompaction.ApiServer;
 import java.time.Duration;
 import java.util.StringJoiner;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class AutoCompactionTest {
     private static final long TICK_MILLIS = 100;
 
     private final KvStore store = new KvStore();
+    private int level = FormatLevel.BASE;
 
     private void apply(Command command) {
         long index = store.appliedIndex() + 1;
         store.apply(
-                new Entry(1, index, EntryType.NORMAL, CommandCodec.encode(new Proposal(new ProposalOrigin(1, 1, index), null, command))));
+                new Entry(1, index, EntryType.NORMAL,
+                        CommandCodec.encode(new Proposal(new ProposalOrigin(1, 1, index), null, command), level)));
     }
 
     private void put(int bytes) {
@@ -197,5 +208,116 @@ class AutoCompactionTest {
             assertThat(store.publish().usage().oldBytes()).isLessThan(27_000);
             return i % 2 == 0 ? putKey(i) : deleteKey(i - 1);
         });
+    }
+
+    private static ReplicaConfig.StoreLimits limits(long millis, long oldBytesMax, long quotaBytes, long indexBytesMax) {
+        return new ReplicaConfig.StoreLimits(millis, 0, oldBytesMax, quotaBytes, ReplicaConfig.FullStore.COMPACT,
+                ReplicaConfig.ValueSettings.of(indexBytesMax, 0));
+    }
+
+    private ApiServer apiServer() {
+        store.publish();
+        try (StoreView view = store.view()) {
+            return ApiServer.of(view);
+        }
+    }
+
+    @Test
+    void anApiServerIsRecognizedByItsKeys() {
+        apply(Write.put(Bytes.utf8("/registry/other"), Bytes.EMPTY));
+        assertThat(apiServer()).isEqualTo(ApiServer.NONE);
+        apply(Write.put(Bytes.utf8("/registry/namespaces/kube-system"), Bytes.EMPTY));
+        assertThat(apiServer()).isEqualTo(ApiServer.STARTED);
+        apply(Write.put(Bytes.utf8("compact_rev_key"), Bytes.EMPTY));
+        assertThat(apiServer()).isEqualTo(ApiServer.COMPACTS);
+    }
+
+    /// A version takes 200 bytes. A limit of 100,000 bytes counts as full at 75,000, and 90 % of that is 67,500.
+    @ParameterizedTest
+    @CsvSource({"NONE, 100000, 0, 0, quota, 25400", "NONE, 0, 100000, 0, index, 25400", "NONE, 100000, 0, 10000, default_size, 10200",
+            "STARTED, 100000, 0, 10000, quota, 67400", "STARTED, 0, 100000, 10000, index, 67400",
+            "COMPACTS, 100000, 0, 10000, quota, 67400", "COMPACTS, 0, 100000, 10000, index, 67400"})
+    void anEarlyCompactionNamesItsLimitAndKubernetesKeepsAllThatFits(ApiServer server, long quotaBytes, long indexBytesMax,
+            long oldBytesMax, String limit, long oldBytes) {
+        AutoCompaction compaction = new AutoCompaction(limits(600_000, oldBytesMax, quotaBytes, indexBytesMax), TICK_MILLIS);
+        compaction.observe(server, false);
+        quota(quotaBytes);
+        for (int i = 0; i < 400 && compaction.due(store.publish()).revision() == 0; i++) {
+            put(111);
+        }
+        long half = (store.publish().revision() + 1) / 2;
+        assertThat(compaction.due(store.publish()))
+                .isEqualTo(new AutoCompaction.Due(half, new EarlyCompaction(half, limit, oldBytes, server != ApiServer.NONE)));
+    }
+
+    @ParameterizedTest
+    @EnumSource(ApiServer.class)
+    void aFullIndexLosesItsWholeHistory(ApiServer server) {
+        AutoCompaction compaction = new AutoCompaction(limits(0, 0, 0, 100_000), TICK_MILLIS);
+        compaction.observe(server, false);
+        for (int i = 0; i < 375; i++) {
+            put(111);
+        }
+        assertThat(compaction.due(store.publish()).early())
+                .isEqualTo(new EarlyCompaction(376, Capacity.INDEX, 74_800, server != ApiServer.NONE));
+    }
+
+    /// Only the default retention has a limit on the size of old versions.
+    @ParameterizedTest
+    @CsvSource({"NONE, 1000000, 2", "STARTED, 1000000, 2", "COMPACTS, 1000000, 0", "NONE, 0, 2", "STARTED, 0, 2", "COMPACTS, 0, 2"})
+    void anExpiredRevisionIsNoEarlyCompactionAndOnlyTheDefaultRetentionYieldsToKubernetes(ApiServer server, long oldBytesMax,
+            long expected) {
+        AutoCompaction compaction = new AutoCompaction(limits(10_000, oldBytesMax, 0, 0), TICK_MILLIS);
+        compaction.observe(server, false);
+        for (int tick = 0; tick <= 100; tick++) {
+            put(1);
+            compaction.ticked(tick, store.publish().revision());
+        }
+        assertThat(compaction.due(store.publish())).isEqualTo(new AutoCompaction.Due(expected, null));
+    }
+
+    /// Adds keys without values, whose versions and tombstones take 100 bytes each.
+    private void putSmallKeys(int keys) {
+        for (int i = 0; i < keys; i++) {
+            apply(Write.put(Bytes.utf8("%012d".formatted(i)), Bytes.EMPTY));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"674, false, false", "675, false, true", "625, true, false", "626, true, true"})
+    void tombstonesMayExceedTheIndexLimitButLessDuringASnapshotTransfer(int keys, boolean sendsSnapshot, boolean compacts) {
+        level = FormatLevel.FREE_TOMBSTONES;
+        AutoCompaction compaction = new AutoCompaction(limits(0, 0, 0, 100_000), TICK_MILLIS);
+        compaction.observe(ApiServer.NONE, sendsSnapshot);
+        putSmallKeys(keys);
+        assertThat(compaction.due(store.publish()).revision()).isZero();
+        apply(Write.of(new Operation.Delete(KeyRange.ALL, false)));
+        assertThat(store.publish().usage().indexBytes()).isEqualTo(200L * keys);
+        long half = (store.publish().revision() + 1) / 2;
+        assertThat(compaction.due(store.publish()).early())
+                .isEqualTo(compacts ? new EarlyCompaction(half, Capacity.INDEX, 200L * keys, false) : null);
+    }
+
+    /// Only a large limit counts as full so late that the tombstones can double it.
+    @Test
+    void allKeysOfALargeStoreJustBelowNinetyPercentCanBeDeleted() {
+        level = FormatLevel.FREE_TOMBSTONES;
+        long limit = 32 << 20;
+        AutoCompaction compaction = new AutoCompaction(limits(0, 0, 0, limit), TICK_MILLIS);
+        for (int i = 0; store.publish().usage().indexBytes() < 0.89 * StoreState.fullBytes(limit); i++) {
+            apply(Write.put(Bytes.utf8(i + "k".repeat(50_000)), Bytes.EMPTY));
+        }
+        assertThat(compaction.due(store.publish()).revision()).isZero();
+        apply(Write.of(new Operation.Delete(KeyRange.ALL, false)));
+        assertThat(compaction.due(store.publish()).revision()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100000, 0, 337, false", "100000, 0, 338, true", "0, 100000, 337, false", "0, 100000, 338, true", "0, 0, 338, false"})
+    void tombstonesMustBeFreeIfDeletingAllKeysWouldNearlyFillTheStore(long quotaBytes, long indexBytesMax, int keys, boolean expected) {
+        quota(quotaBytes);
+        putSmallKeys(keys);
+        assertThat(new AutoCompaction(limits(0, 0, quotaBytes, indexBytesMax), TICK_MILLIS).needsFreeTombstones(store.publish()))
+                .isEqualTo(expected);
     }
 }

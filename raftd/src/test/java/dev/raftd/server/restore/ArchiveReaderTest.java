@@ -354,4 +354,21 @@ final class ArchiveReaderTest {
                 TargetDirectory.RevisionBump.DEFAULT, "now");
         assertThat(ArchiveRestore.beyond(lost, target).bump().revisions()).isEqualTo(expected);
     }
+
+    @Test
+    void aReplayAboveTheIndexLimitFitsOnceTheLiveStoreIsSmall() throws Exception {
+        for (int i = 0; i < 100; i++) {
+            archive.put("k" + i, "v");
+        }
+        archive.chunk();
+        SpareStore heap = new SpareStore(6_000);
+        MemberArchive member = member(archive, heap);
+        List<Bytes> keys = new ArrayList<>();
+        heap.recordLiveIndex(9_000);
+        assertThatThrownBy(() -> member.keys(Bytes.EMPTY, 101, archive.position(), _ -> {}, kv -> keys.add(kv.key())))
+                .hasMessageStartingWith("the index of the replayed store needs more than");
+        heap.recordLiveIndex(1_000);
+        member.keys(Bytes.EMPTY, 101, archive.position(), _ -> {}, kv -> keys.add(kv.key()));
+        assertThat(keys).hasSize(100);
+    }
 }
