@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ClientId;
 import dev.raftd.api.ClientsResponse;
+import dev.raftd.api.EarlyCompaction;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.IncidentsResponse.Incident;
 import dev.raftd.api.Load;
@@ -56,5 +57,13 @@ final class ClientIncidentsTest {
         Incident incident = log.since(0).getFirst();
         assertThat(incident.shown(true).detail()).contains("secret/");
         assertThat(incident.shown(false).toString()).contains("alice").doesNotContain("secret");
+    }
+
+    @Test
+    void anEarlyCompactionIsRecordedEvenIfItIsHarmless() {
+        ClientsResponse none = new Accounts(1, () -> 0).report(Accounts.Window.RECENT);
+        EarlyCompaction early = new EarlyCompaction(7, EarlyCompaction.DEFAULT_SIZE, 1_000, false);
+        incidents.sample(new Workload(none, none, 0, 0, null, null, early), WorkloadGate::withoutKeys, 1_000);
+        assertThat(log.since(0)).extracting(Incident::detail).containsExactly(early.sentence());
     }
 }

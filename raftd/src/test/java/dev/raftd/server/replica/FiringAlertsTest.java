@@ -9,6 +9,7 @@ import dev.raftd.api.BackupStatus;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.Capacity;
 import dev.raftd.api.ClientId;
+import dev.raftd.api.ClientRoom;
 import dev.raftd.api.ClientsResponse;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence.PacketLoss;
@@ -220,6 +221,7 @@ class FiringAlertsTest {
                     Collections.nCopies(20_000, Bytes.utf8("k")).forEach(key -> accounts.watches().opened(CLIENT, key));
                     accounts.add(CLIENT, null, new Load(new Load.Calls(20_000, 0, 0, 0, 0), 0, 0, 20_000, 0), null);
                 }, 0, null)),
+                new AlertFault("RaftdConnectionsShort", FiringAlertsTest::useMostConnections),
                 new AlertFault("RaftdLeaseLeak", site -> clients(site,
                         accounts -> accounts.add(CLIENT, null, new Load(new Load.Calls(20_000, 20_000, 0, 0, 0), 0, 0, 0, 20_000), null),
                         20_000, null)),
@@ -238,6 +240,12 @@ class FiringAlertsTest {
         nanos.set(1_000_000_000);
         ClientsResponse counts = accounts.report(Accounts.Window.RECENT);
         site.inspector.sampleClients(new Workload(counts, counts, 0, leasesWithoutKeys, space), UnaryOperator.identity());
+    }
+
+    private static void useMostConnections(Site site) {
+        ClientsResponse none = new Accounts(site.watched, () -> 0).report(Accounts.Window.RECENT);
+        ClientRoom room = new ClientRoom(site.watched, ClientRoom.CONNECTIONS, 80, 100, null);
+        site.inspector.sampleClients(new Workload(none, none, 0, 0, null, room, null), UnaryOperator.identity());
     }
 
     private static void space(Site site, long fullInMillis, List<SpaceTrend.MassExpiry> expiries) {

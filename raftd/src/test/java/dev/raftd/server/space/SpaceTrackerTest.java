@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.Capacity;
 import dev.raftd.api.Capacity.LimitUse;
+import dev.raftd.api.EarlyCompaction;
 import dev.raftd.api.SpaceResponse.SpaceNode;
 import dev.raftd.api.SpaceTrend;
 import dev.raftd.raftpb.Entry;
@@ -183,5 +184,16 @@ final class SpaceTrackerTest {
         assertThat(trend.largest()).extracting(row -> row.prefix().toString()).containsExactly("/registry/pods/web/", "/registry/events/");
         assertThat(trend.growth()).isEqualTo(new SpaceTrend.Growth(10_000, 40_000,
                 List.of(new SpaceTrend.PrefixSpace(Bytes.utf8("/registry/events/"), 41, 40_200, 0, 40_000))));
+    }
+
+    @Test
+    void theNewestEarlyCompactionIsReportedForTenMinutes() {
+        EarlyCompaction newest = new EarlyCompaction(9, Capacity.INDEX, 1_000, false);
+        tracker.sampleCompaction(1_000, new EarlyCompaction(5, Capacity.QUOTA, 1_000, false));
+        tracker.sampleCompaction(300_000, newest);
+        tracker.sampleCompaction(899_999, null);
+        assertThat(tracker.earlyCompaction()).isEqualTo(newest);
+        tracker.sampleCompaction(900_000, null);
+        assertThat(tracker.earlyCompaction()).isNull();
     }
 }
