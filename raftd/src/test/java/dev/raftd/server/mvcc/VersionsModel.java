@@ -101,6 +101,14 @@ final class VersionsModel {
             return events.subList(first, first + Math.min(end - first, limit));
         }
 
+        List<KeyVersion> events(Bytes from, Bytes to, long fromRevision) {
+            return events(fromRevision, Integer.MAX_VALUE).stream().filter(version -> isInRange(version, from, to)).toList();
+        }
+
+        private static boolean isInRange(KeyVersion version, Bytes from, Bytes to) {
+            return version.key().compareTo(from) >= 0 && (to.isEmpty() || version.key().compareTo(to) < 0);
+        }
+
         /// The versions that a compaction keeps.
         List<KeyVersion> versions() {
             List<KeyVersion> kept = new ArrayList<>();
@@ -117,8 +125,7 @@ final class VersionsModel {
         }
 
         KeySizes.RangeSize size(Bytes from, Bytes to) {
-            List<KeyVersion> counted = counted().stream()
-                    .filter(version -> version.key().compareTo(from) >= 0 && (to.isEmpty() || version.key().compareTo(to) < 0)).toList();
+            List<KeyVersion> counted = counted().stream().filter(version -> isInRange(version, from, to)).toList();
             List<KeyVersion> live = range(from, to, View.NEWEST, Integer.MAX_VALUE);
             long liveBytes = live.stream().mapToLong(KeyVersion::size).sum();
             return new KeySizes.RangeSize(live.size(), liveBytes, counted.size() - live.size(),

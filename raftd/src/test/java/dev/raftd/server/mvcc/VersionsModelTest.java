@@ -190,6 +190,22 @@ final class VersionsModelTest {
         List<KeyVersion> found = new ArrayList<>();
         open.view().events(from, version -> found.add(version) && found.size() < limit);
         same("events", found, open.expected().events(from, limit));
+        same("event count", open.view().eventCount(from), open.expected().events(from, Integer.MAX_VALUE).size());
+        if (random.nextInt(16) == 0) {
+            findEvents(open, Math.clamp(from, 1, open.expected().position().revision()));
+        }
+    }
+
+    private void findEvents(OpenView open, long fromRevision) {
+        Bytes from = random.nextInt(8) == 0 ? Bytes.EMPTY : key();
+        Bytes to = random.nextInt(8) == 0 ? Bytes.EMPTY : key();
+        List<KeyVersion> expected = open.expected().events(from, to, fromRevision);
+        same("found events", open.view().findEvents(from, to, fromRevision, Integer.MAX_VALUE), expected);
+        int effortMax = random.nextInt(1_000);
+        List<KeyVersion> limited = open.view().findEvents(from, to, fromRevision, effortMax);
+        if (limited != null || expected.size() > effortMax) {
+            same("events found with little effort", limited, expected.size() > effortMax ? null : expected);
+        }
     }
 
     private void compareAll(OpenView open) {
@@ -211,6 +227,8 @@ final class VersionsModelTest {
         List<KeyVersion> events = new ArrayList<>();
         view.events(expected.position().compacted(), events::add);
         same("events", events, expected.events(expected.position().compacted(), Integer.MAX_VALUE));
+        same("found events", view.findEvents(Bytes.EMPTY, Bytes.EMPTY, Math.max(1, expected.position().compacted()), Integer.MAX_VALUE),
+                events);
         List<Bytes> rows = new ArrayList<>();
         view.rows(SystemTable.LEASES, Bytes.EMPTY, row -> rows.add(row.id()) && rows.add(row.row()));
         List<Bytes> expectedRows = new ArrayList<>();

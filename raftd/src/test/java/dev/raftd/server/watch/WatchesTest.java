@@ -25,8 +25,13 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class WatchesTest {
     private static final int WAITING_BYTES_MAX = 16 << 20;
@@ -97,6 +102,50 @@ final class WatchesTest {
         }
     }
 
+    /// Records the revision of each event, and keeps the views of large revisions open.
+    private static final class Batches implements WatchReceiver {
+        final List<String> revisions = new ArrayList<>();
+        final List<LargeRevision> large = new ArrayList<>();
+        int historyBatchBytes = Watches.BATCH_BYTES;
+        boolean acceptsLarge = true;
+        long largestBytes;
+
+        @Override
+        public void started(long revision) {}
+
+        @Override
+        public void changed(long revision, List<WatchEvent> events) {
+            largestBytes = Math.max(largestBytes, WatchEvent.sizeBytes(events));
+            events.forEach(e -> revisions.add(Long.toString(e.version().modRevision())));
+        }
+
+        @Override
+        public boolean changed(LargeRevision offered) {
+            if (acceptsLarge) {
+                revisions.add("large " + offered.revision());
+                large.add(offered);
+            } else {
+                offered.view().close();
+            }
+            return acceptsLarge;
+        }
+
+        @Override
+        public void compacted(long compacted) {
+            revisions.add("compacted " + compacted);
+        }
+
+        @Override
+        public boolean isReady() {
+            return true;
+        }
+
+        @Override
+        public int historyBatchBytes() {
+            return historyBatchBytes;
+        }
+    }
+
     private static String toString(WatchEvent e) {
         String before = e.previous() == null ? "" : " was " + text(e.previous().value());
         return (e.version().isTombstone() ? "-" + text(e.version().key()) : "+" + text(e.version().key()) + "=" + text(e.version().value()))
@@ -128,11 +177,14 @@ final class WatchesTest {
         apply(Write.delete(bytes(key)));
     }
 
-    private void run() {
-        for (int count = 0; !tasks.isEmpty(); count++) {
+    /// @return the number of tasks
+    private int run() {
+        int count = 0;
+        for (; !tasks.isEmpty(); count++) {
             assertThat(count).as("the tasks end").isLessThan(100_000);
             tasks.remove().run();
         }
+        return count;
     }
 
     private Watch watch(KeyRange keys, long from, WatchReceiver receiver) {
@@ -169,23 +221,136 @@ final class WatchesTest {
 
     /// The previous values of a range delete may be larger than the heap.
     @Test
-    void aRevisionWithTooManyValuesOnDiskEndsTheWatchesThatNeedThem() {
-        for (int i = 0; i < 34; i++) {
+    void aLargeRevisionArrivesOnceAndInOrderLiveAndFromTheHistory() {
+        for (int i = 0; i < 3; i++) {
             apply(Write.put(bytes("a" + i), Bytes.of(new byte[1 << 20])));
         }
-        ChangeLog current = new ChangeLog();
-        ChangeLog withoutValues = new ChangeLog();
+        Batches current = new Batches();
+        Batches withoutValues = new Batches();
         watch(KeyRange.ALL, 0, current);
         watches.watch(new WatchRequest(KeyRange.ALL, 0), withoutValues);
         run();
         put("b", "1");
         apply(Write.of(new Operation.Delete(KeyRange.prefix(bytes("a")), false)));
-        ChangeLog late = new ChangeLog();
-        watch(KeyRange.ALL, 36, late);
+        put("b", "2");
         run();
-        assertThat(current.lines).containsExactly("started 35", "+b=1@36", "compacted 38");
-        assertThat(late.lines).containsExactly("started 37", "+b=1@36", "compacted 38");
-        assertThat(withoutValues.lines).hasSize(36);
+        Batches late = new Batches();
+        watch(KeyRange.ALL, 5, late);
+        put("b", "3");
+        run();
+        assertThat(current.revisions).containsExactly("5", "large 6", "7", "8");
+        assertThat(late.revisions).isEqualTo(current.revisions);
+        assertThat(withoutValues.revisions).containsExactly("5", "6", "6", "6", "7", "8");
+
+        apply(new Command.Compact(8));
+        store.continueCompaction(Integer.MAX_VALUE);
+        run();
+        for (Batches receiver : List.of(current, late)) {
+            List<String> events = new ArrayList<>();
+            receiver.large.getFirst().forEach(e -> events.add(e.version().key() + " " + e.previous().value().size()));
+            assertThat(events).containsExactly("a0 1048576", "a1 1048576", "a2 1048576");
+            receiver.large.getFirst().view().close();
+        }
+        assertThat(store.openViews()).isZero();
+    }
+
+    @Test
+    void aRefusedLargeRevisionIsOfferedAgainAfterTheReceiverResumes() {
+        Batches receiver = new Batches();
+        receiver.acceptsLarge = false;
+        Watch watch = watch(KeyRange.ALL, 0, receiver);
+        run();
+        putAll("a", 3, 1 << 20);
+        put("b", "1");
+        run();
+        assertThat(receiver.revisions).isEmpty();
+        assertThat(store.openViews()).isZero();
+        receiver.acceptsLarge = true;
+        watch.resume();
+        run();
+        assertThat(receiver.revisions).containsExactly("large 2", "3");
+    }
+
+    @Test
+    void byDefaultALargeRevisionIsOneBatchAndItsViewIsClosed() {
+        ChangeLog log = new ChangeLog();
+        List<Integer> counts = new ArrayList<>();
+        log.onChanged = events -> counts.add(events.size());
+        watch(KeyRange.ALL, 0, log);
+        run();
+        putAll("a", 3, 1 << 20);
+        run();
+        assertThat(counts).containsExactly(3);
+        assertThat(store.openViews()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Watches.BATCH_BYTES, Watches.MESSAGE_BYTES_MAX})
+    void noBatchExceedsAMessageUnlessOneRevisionDoes(int historyBatchBytes) {
+        Batches current = new Batches();
+        watch(KeyRange.ALL, 0, current);
+        run();
+        // the second revision fits into a message only without the first
+        putAll("a", 1, 900_000);
+        putAll("b", 1, 2_500_000);
+        for (int i = 0; i < 2_000; i++) {
+            putAll("c" + i, 1, 3_000);
+        }
+        Batches late = new Batches();
+        late.historyBatchBytes = historyBatchBytes;
+        watch(KeyRange.ALL, 1, late);
+        run();
+        for (Batches receiver : List.of(current, late)) {
+            assertThat(receiver.revisions).isEqualTo(LongStream.rangeClosed(2, 2_003).mapToObj(Long::toString).toList());
+            assertThat(receiver.largestBytes).isBetween(2_500_000L, (long) Watches.MESSAGE_BYTES_MAX);
+        }
+    }
+
+    /// A task visits a limited number of changes, so a watch that scans the history needs ten tasks here.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 10_000})
+    void resumedWatchesOfQuietKeysTakeOneTaskEach(int quietKeys) {
+        putAll("quiet/", quietKeys, 1);
+        long from = revision() + 1;
+        writeBusyKeys();
+        put("quiet/0", "changed");
+        List<Batches> resumed = Stream.generate(Batches::new).limit(200).toList();
+        resumed.forEach(receiver -> watch(KeyRange.prefix(bytes("quiet/")), from, receiver));
+        assertThat(run()).isEqualTo(resumed.size());
+        assertThat(resumed).allSatisfy(receiver -> assertThat(receiver.revisions).containsExactly(Long.toString(revision())));
+        assertThat(watches.status()).isEqualTo(new WatchStatus(200, 0, 0, "", 0));
+    }
+
+    @Test
+    void aCurrentWatchWaitsForOneTaskOfAllWatchesThatCatchUp() {
+        writeBusyKeys();
+        Batches current = new Batches();
+        watch(KeyRange.of(bytes("now")), 0, current);
+        List<Batches> resumed = Stream.generate(Batches::new).limit(10).toList();
+        resumed.forEach(receiver -> watch(KeyRange.prefix(bytes("busy/")), 1, receiver));
+        for (int starts = tasks.size(); starts > 0; starts--) {
+            tasks.remove().run();
+        }
+        put("now", "1");
+        tasks.remove().run();
+        tasks.remove().run();
+        assertThat(current.revisions).containsExactly(Long.toString(revision()));
+        assertThat(resumed.stream().mapToInt(receiver -> receiver.revisions.size()).sum()).isEqualTo(11 * 2_000);
+        run();
+        assertThat(resumed).extracting(receiver -> receiver.revisions.size()).containsOnly(20_000);
+    }
+
+    /// Makes 20,000 changes.
+    private void writeBusyKeys() {
+        for (int i = 0; i < 200; i++) {
+            putAll("busy/" + i % 50 + "/", 100, 1);
+        }
+    }
+
+    /// Puts the keys in one revision.
+    private void putAll(String prefix, int keys, int valueBytes) {
+        apply(new Write(List.of(), IntStream.range(0, keys)
+                .<Operation>mapToObj(i -> new Operation.Put(bytes(prefix + i), Bytes.of(new byte[valueBytes]))).toList(), List.of()));
     }
 
     @Test
