@@ -30,6 +30,9 @@ final class SimFormats {
     void committed(Entry e, StoreState before, StoreState after) {
         if (after.level() > before.level()) {
             world.coverage.hit("format level raised");
+            if (after.level() == FormatLevel.FREE_TOMBSTONES) {
+                world.coverage.hit("tombstones no longer count");
+            }
             world.check(!after.members().containsKey(oldMember), Rule.STORE,
                     "entry %d raises the format level to %d, which member %d does not support", e.index(), after.level(), oldMember);
         }

@@ -32,6 +32,7 @@ class SimulationTest {
             "trouble RESTARTING leader", "request repeated", "linearizable read", "serializable read", "transfer done",
             "transfer rejected by its compares", "lease revoked", "lease expired",
             "lease renewed", "lease checkpoint written", "lease checkpoint removed by a renewal", "format level raised",
+            "tombstones no longer count",
             "watch reports changes", "watch reports progress", "watch ended by a compaction", "write in a session",
             "write in a session repeated",
             "write with unknown outcome", "member inspected", "command on users or roles applied", "write of a user permitted",
