@@ -62,12 +62,16 @@ abstract class ArchivedMembers {
 
     /// Creates a cluster with a command of `raftd`, and starts its member.
     Member createCluster(String... command) throws IOException, InterruptedException {
+        return createCluster(List.of(), command);
+    }
+
+    Member createCluster(List<String> startOptions, String... command) throws IOException, InterruptedException {
         List<Integer> ports = Dist.freePorts(2);
         Path data = dir.resolve("new-" + ports.getFirst());
         List<String> args = new ArrayList<>(List.of(command));
         args.addAll(List.of("--id", "9", "--data-dir", data.toString(), "--peer-url", "http://127.0.0.1:" + ports.getLast()));
         run("raftd", args.toArray(String[]::new));
-        start(9, data, ports.getFirst(), ports.getLast());
+        start(9, data, ports.getFirst(), ports.getLast(), startOptions.toArray(String[]::new));
         awaitHealthy(members.getLast());
         return members.getLast();
     }

@@ -23,6 +23,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -275,6 +276,41 @@ final class ReleaseArchivesIT extends ArchivedMembers {
         assertThat(hash(member)).isEqualTo(hash);
         assertThat(member.status().follow()).isNull();
         assertThat(member.put("new", "accepted", "new").statusCode()).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"m1", "backup.snap", "archive"})
+    void tombstonesBeyondTheIndexLimitLeaveRoomInAClusterFromTheirData(String source) throws Exception {
+        Path data = unpack("level-8").resolve(source);
+        List<String> command = new ArrayList<>(source.equals("m1")
+                ? List.of("recover", "apply", "--as-new-cluster", "--i-accept-two-clusters", "--from")
+                : List.of("restore"));
+        command.addAll(List.of(data.toString(), "--bump-revision", "0"));
+        assertFreeTombstones(createCluster(List.of("--index-limit", "1MiB"), command.toArray(String[]::new)));
+    }
+
+    @Test
+    void tombstonesBeyondTheIndexLimitAreKeptByTheDirectoryWhichIsNoCopy() throws Exception {
+        Path data = unpack("level-8");
+        assertThat(run("raftctl", "snapshot", "status", data.resolve("backup.snap").toString())).contains("keys 1");
+        run("raftd", "backup", "verify", data.resolve("archive").toString());
+        run("raftd", "log", "verify", "--data-dir", data.resolve("m1").toString());
+
+        start(1, data.resolve("m1"), 23_950, 23_951, "--follow", "http://127.0.0.1:23952");
+        members.getLast().awaitExit();
+        assertThat(members.getLast().output()).contains("holds the data of a cluster that is not a copy");
+
+        start(1, data.resolve("m1"), 23_950, 23_951, "--index-limit", "1MiB");
+        assertFreeTombstones(members.getLast());
+    }
+
+    private static void assertFreeTombstones(Member member) throws IOException, InterruptedException {
+        assertThat(keys(read(member))).extracting(kv -> kv.key().asUtf8()).containsExactly("after");
+        assertThat(member.status().format().level()).isEqualTo(8);
+        assertThat(member.metric("raftd_store_bytes")).isGreaterThan(1 << 20);
+        assertThat(member.put("new", "accepted", "new").statusCode()).isEqualTo(200);
+        String beforeTheDeletion = "{\"key\":\"aw==\",\"range_end\":\"bA==\",\"count_only\":true,\"revision\":7}";
+        assertThat(Member.JSON.readTree(member.post("/v3/kv/range", beforeTheDeletion).body()).path("count").asLong()).isEqualTo(600);
     }
 
     private static long hash(Member member) throws IOException, InterruptedException {

@@ -84,6 +84,22 @@ final class SpaceIT {
         }
     }
 
+    @Test
+    void anEarlyCompactionUnderKubernetesIsLoggedAndReported(@TempDir Path dir) throws Exception {
+        try (RealCluster cluster = RealCluster.steady(dir, 1, "--quota", "4MiB")) {
+            Member member = cluster.awaitLeader();
+            assertThat(member.put("compact_rev_key", "0", "marker").statusCode()).isEqualTo(200);
+            // 95 % of the size at which the store is full
+            for (int i = 0; i < 30; i++) {
+                assertThat(putLog(member, 0)).isEqualTo(200);
+            }
+            RealCluster.await("the cause", () -> raftctl(member, "why", "-o", "json").contains("compacted_early"),
+                    () -> raftctl(member, "why"));
+            assertThat(raftctl(member, "why")).contains("too much for the quota", "Kubernetes relies on", "a larger --quota");
+            assertThat(member.output()).contains("the leader compacted the history early");
+        }
+    }
+
     /// The leader does not see the clients of a follower.
     private static Member follower(RealCluster cluster) {
         long leader = cluster.awaitLeader().id;
