@@ -92,7 +92,7 @@ final class EventLog {
             tombstoneBytes += released < 0 ? KeyVersion.size(get(position)) : 0;
         }
         return new Usage(usage.keys(), usage.versions() - versions, usage.liveBytes(), usage.oldBytes() - bytes,
-                usage.diskBytes() - diskBytes, usage.tombstoneBytes() - tombstoneBytes);
+                new Usage.Parts(usage.diskBytes() - diskBytes, usage.tombstoneBytes() - tombstoneBytes));
     }
 
     /// The replaced version has the same key, so the size of its value follows from the released bytes.

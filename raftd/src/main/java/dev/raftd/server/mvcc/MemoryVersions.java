@@ -108,7 +108,7 @@ public final class MemoryVersions implements Versions {
         sub = Integer.MAX_VALUE;
         compacted = revision;
         usage = new Usage(usage.keys() + liveDelta, usage.versions() + liveDelta, usage.liveBytes() + added - removed, 0,
-                usage.diskBytes() + version.diskBytes() - removedOnDisk, 0);
+                new Usage.Parts(usage.diskBytes() + version.diskBytes() - removedOnDisk, 0));
         heldBytes += added - removed;
         releasedBytes += removed;
         keys.put(key, version.array(), liveDelta, revision);

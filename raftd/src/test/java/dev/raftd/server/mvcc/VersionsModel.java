@@ -149,8 +149,8 @@ final class VersionsModel {
             long oldBytes = counted.stream().mapToLong(KeyVersion::size).sum() - liveBytes;
             long rowBytes = rows.entrySet().stream().mapToLong(row -> new View.TableRow(row.getKey(), row.getValue()).size()).sum();
             return new Usage(live.size(), counted.size(), liveBytes + rowBytes, oldBytes,
-                    counted.stream().mapToLong(KeyVersion::diskBytes).sum(),
-                    counted.stream().filter(version -> version.isTombstone()).mapToLong(KeyVersion::size).sum());
+                    new Usage.Parts(counted.stream().mapToLong(KeyVersion::diskBytes).sum(),
+                            counted.stream().filter(version -> version.isTombstone()).mapToLong(KeyVersion::size).sum()));
         }
     }
 }

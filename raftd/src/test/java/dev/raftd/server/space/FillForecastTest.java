@@ -23,7 +23,7 @@ final class FillForecastTest {
         FillForecast forecast = new FillForecast();
         List<Outlook> outlooks = new ArrayList<>();
         for (int second = 0; second <= seconds; second++) {
-            Usage usage = new Usage(1, 1, liveBytes.applyAsLong(second), oldBytes.applyAsLong(second), 0, 0);
+            Usage usage = new Usage(1, 1, liveBytes.applyAsLong(second), oldBytes.applyAsLong(second), new Usage.Parts(0, 0));
             Capacity capacity = Capacity.of(new LimitUse(usage.bytes(), 1_000 * MIB), new LimitUse(usage.bytes(), indexMib * MIB),
                     new LimitUse(0, 0));
             outlooks.add(forecast.sample(second * 1_003L, usage, capacity, keepsOldVersions));
