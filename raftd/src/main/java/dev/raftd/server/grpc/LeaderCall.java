@@ -55,8 +55,7 @@ final class LeaderCall extends ForwardingCall implements GrpcHandler, Forwarder.
         if (framed == null) {
             call.end(GrpcMethod.MISSING_REQUEST);
         } else {
-            forward = forwarder.atLeader(caller(), ForwardingClient.PeerRequest.grpc(path, framed), method.repeatable(), call::execute,
-                    this);
+            forward = forwarder.atLeader(caller(), ForwardingClient.PeerRequest.grpc(path, framed), method.repeatable(), call, this);
         }
     }
 

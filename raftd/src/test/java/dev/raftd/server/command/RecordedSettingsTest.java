@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.server.archive.ArchiveSettings;
 import dev.raftd.server.memory.MemoryPlan;
+import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.settings.Address;
 import dev.raftd.server.settings.MemberConfig;
@@ -134,8 +135,10 @@ final class RecordedSettingsTest {
                 MemoryPlan.defaultQuotaBytes(heap, RealDisk.totalBytes(config.storage().dataDir()))));
         parts.put("raisesAlarm", size.raisesAlarm());
         parts.put("index", orMachine(size.indexBytesMax(), MemoryPlan.defaultIndexBytes(heap)));
-        parts.put("connections", List.of(orMachine(config.limits().connections().max(), MemoryPlan.defaultConnectionsMax(heap)),
-                config.limits().connections().perAddressMax()));
+        HttpConfig.Connections connections = config.limits().connections();
+        parts.put("connections", List.of(orMachine(connections.max(), MemoryPlan.defaultConnectionsMax(heap)),
+                orMachine(connections.perAddressMax(), HttpConfig.Connections.defaultPerAddress(connections.max()))));
+        parts.put("keepalive", List.of(connections.keepalive().interval(), connections.keepalive().timeout()));
         parts.put("requests", config.limits().requests());
         parts.put("services", config.limits().services());
         parts.put("streams", config.limits().streamsMax());
