@@ -98,7 +98,7 @@ final class JetcdIT {
         if (!classPath.contains("jetcd-core-" + version)) {
             Path jars = Path.of(System.getProperty("top.dir"), "target", "tools", "jetcd-" + version);
             assumeTrue(Files.isDirectory(jars), "jetcd " + version + " is not installed; run .ci/install-tools");
-            classPath = jars + "/*:" + classPath;
+            classPath = jars + "/*:" + Path.of(JetcdChurn.class.getProtectionDomain().getCodeSource().getLocation().toURI());
         }
         try (RealCluster alone = new RealCluster(own, 1, Map.of("RAFTD_JAVA_OPTS", "-Xmx512m"), "--request-timeout", "60s")) {
             Dist.Result churn = Dist.run("", List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx2g", "-cp",

@@ -52,13 +52,15 @@ final class MemoryIT {
         void add() throws IOException;
     }
 
-    /// Adds load until the budget refuses some. The load stays.
-    private void fill(String budget, int batch, Load load) {
+    /// Adds load until the budget refuses or delays some. The load stays.
+    private void fill(String budget, int batch, Load load) throws IOException, InterruptedException {
+        String refusals = "raftd_budget_refusals_total{budget=\"" + budget + "\"}";
+        double before = leader.metric(refusals);
         RealCluster.await("the budget " + budget + " to fill", () -> {
             for (int i = 0; i < batch; i++) {
                 load.add();
             }
-            return leader.metric("raftd_budget_refusals_total{budget=\"" + budget + "\"}") > 0;
+            return leader.metric(refusals) > before;
         }, leader::output);
     }
 
@@ -107,7 +109,7 @@ final class MemoryIT {
         fillTheStore();
     }
 
-    private void fillWatches() {
+    private void fillWatches() throws IOException, InterruptedException {
         StreamObserver<EtcdApi.WatchRequest> stream = etcd.watch(new StreamObserver<>() {
             @Override
             public void onNext(EtcdApi.WatchResponse response) {}
@@ -123,21 +125,22 @@ final class MemoryIT {
         fill("watches", 2_000, () -> stream.onNext(create));
     }
 
-    private void fillCalls() {
+    private void fillCalls() throws IOException, InterruptedException {
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", leader.clientPort()).usePlaintext().build();
         clients.add(channel::shutdownNow);
         MethodDescriptor<Message, Message> stream = Method.KEEP_ALIVE.descriptor.toBuilder()
                 .setType(MethodDescriptor.MethodType.BIDI_STREAMING).build();
-        fill("calls", 500, () -> channel.newCall(stream, CallOptions.DEFAULT).start(new ClientCall.Listener<>() {}, new Metadata()));
+        fill("clients", 500, () -> channel.newCall(stream, CallOptions.DEFAULT).start(new ClientCall.Listener<>() {}, new Metadata()));
     }
 
     private static void signal(String name, Member member) throws IOException, InterruptedException {
         assertThat(Dist.run("", List.of("kill", "-" + name, Long.toString(member.pid()))).status()).isZero();
     }
 
-    /// Leaves out the two blocks that the response with the metrics holds itself.
+    /// Leaves out the two blocks that the response with the metrics holds itself, and the few connections that remain.
     private List<String> usedBytes() throws IOException, InterruptedException {
         return leader.get("/metrics").body().lines().filter(line -> !line.endsWith("{budget=\"responses\",unit=\"bytes\"} 131072.0"))
+                .filter(line -> !line.contains("budget=\"clients\"") || Double.parseDouble(line.split(" ", -1)[1]) > 100_000)
                 .filter(line -> line.startsWith("raftd_budget_used") && line.contains("unit=\"bytes\"") && !line.endsWith(" 0.0")).toList();
     }
 
@@ -151,8 +154,8 @@ final class MemoryIT {
             clients.add(etcd);
             try {
                 fillTheStore();
-                fillWatches();
                 fillTheSpareStore();
+                fillWatches();
                 fillCalls();
                 String sorted = "{\"key\":\"aw==\",\"range_end\":\"AA==\",\"sort_target\":\"MOD\",\"sort_order\":\"DESCEND\"}";
                 fill("sorts", 5, () -> send(post("/v3/kv/range", sorted.length()) + sorted));
@@ -161,8 +164,8 @@ final class MemoryIT {
                 signal("STOP", follower);
                 String delete = "{\"key\":\"" + "eHh4".repeat(250_000) + "\"}";
                 fill("requests", 10, () -> send(post("/v3/kv/deleterange", delete.length()) + delete));
-                fill("incomplete_requests", 10, () -> send(post("/v3/kv/deleterange", delete.length() + 1) + delete));
-                fill("connections", 200, () -> send(""));
+                fill("arriving_requests", 10, () -> send(post("/v3/kv/deleterange", delete.length() + 1) + delete));
+                fill("clients", 200, () -> send(""));
             } finally {
                 signal("CONT", follower);
                 for (AutoCloseable client : clients) {

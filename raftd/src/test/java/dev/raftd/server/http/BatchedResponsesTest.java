@@ -185,15 +185,15 @@ final class BatchedResponsesTest {
 
     @Test
     void answeredCallsDoNotCountTowardsTheLimitOfTheConnection() throws IOException {
-        int count = HttpConfig.STREAMS_DEFAULT / 2 + 1;
+        int count = HttpConfig.STREAMS_DEFAULT / 4 + 1;
         try (RawHttp2Client client = new RawHttp2Client(port)) {
             client.send(join(frame(SETTINGS, ACK, 0, new byte[0]), windowUpdate(0, 1 << 30)));
-            open(client, 1, count, 0);
-            answerAll();
-            assertThat(client.end(2 * count - 1)).isNotNull();
-            open(client, 2 * count + 1, count, 0);
-            assertThat(answers).hasSize(count);
-            answerAll();
+            for (int round = 1; round <= 4; round++) {
+                open(client, 2 * (round - 1) * count + 1, count, 0);
+                assertThat(answers).hasSize(count);
+                answerAll();
+                assertThat(client.end(2 * round * count - 1)).isNotNull();
+            }
         }
     }
 
