@@ -2,6 +2,7 @@ package dev.raftd.ctl.command;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.raftd.api.Bytes;
+import dev.raftd.api.Capacity;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.Problem;
@@ -245,6 +246,10 @@ final class RevertCommand implements Callable<Integer> {
             progress.close();
             reportLeft(key, reason);
         });
+        if (source.equals("history") && plan.isLarge() && !invocation.isJson() && mayCauseCompaction(plan)) {
+            invocation.session().err().line("warning: the store may compact revision " + revision + " to make room for these keys, and an "
+                    + "interrupted revert could then continue only from the archive; run 'raftctl snapshot save FILE' first");
+        }
         boolean writes = !dryRun && plan.writes() > 0;
         if (writes) {
             confirm(plan);
@@ -264,6 +269,19 @@ final class RevertCommand implements Callable<Integer> {
                     .line((dryRun ? "to make these changes" : "to revert the keys that were left") + ", run: " + remaining);
         }
         return writer.left() == 0 ? ExitCode.OK : ExitCode.COMPARE_FAILED;
+    }
+
+    /// True if the member does not report its limits.
+    private boolean mayCauseCompaction(RevertPlan plan) throws CommandException, RequestException {
+        try {
+            Capacity capacity = invocation.cluster().status().capacity();
+            return capacity == null || plan.mayCauseCompaction(capacity);
+        } catch (RequestException e) {
+            if (e.kind() == RequestException.RequestFailure.INTERRUPTED) {
+                throw e;
+            }
+            return true;
+        }
     }
 
     private void preview(RevertPlan plan, long revision, String source) throws IOException, RequestException {

@@ -1,6 +1,7 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.Capacity;
 import dev.raftd.ctl.client.RequestException;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -18,6 +19,13 @@ import java.util.Map;
 /// The writes that put keys back, in key order. They are kept in a temporary file, so their number and size are not limited by the heap.
 /// The file is readable only by its owner, and has no name once it is open. Confined to one thread.
 final class RevertPlan implements AutoCloseable {
+    /// How a member counts a version; see `docs/reference/capacity.md`.
+    private static final int VERSION_BYTES = 88;
+    private static final int INDEXED_VALUE_BYTES_MAX = 256;
+    private static final int VALUE_PLACE_BYTES = 24;
+    /// A smaller plan is written at once.
+    private static final int LARGE_BYTES = 256 << 10;
+
     /// What happens to a key.
     enum Effect {
         CREATE,
@@ -51,6 +59,8 @@ final class RevertPlan implements AutoCloseable {
     private final FileChannel file;
     private final DataOutputStream out;
     private final Map<Effect, Long> counts = new EnumMap<>(Effect.class);
+    private long storeBytes;
+    private long indexBytes;
 
     RevertPlan() throws IOException {
         file = FileChannel.open(Files.createTempFile("raftctl-revert", null), StandardOpenOption.READ, StandardOpenOption.WRITE,
@@ -65,6 +75,24 @@ final class RevertPlan implements AutoCloseable {
         write(step.value);
         out.writeLong(step.lease);
         out.writeLong(step.modRevision);
+        if (step.effect == Effect.CREATE || step.effect == Effect.CHANGE) {
+            int valueBytes = step.value.size();
+            storeBytes += VERSION_BYTES + step.key.size() + valueBytes;
+            indexBytes += VERSION_BYTES + step.key.size() + (valueBytes > INDEXED_VALUE_BYTES_MAX ? VALUE_PLACE_BYTES : valueBytes);
+        }
+    }
+
+    boolean isLarge() {
+        return storeBytes >= LARGE_BYTES;
+    }
+
+    /// Whether the leader may have to compact to make room for these writes. The smallest stores do that at two thirds of a limit.
+    boolean mayCauseCompaction(Capacity capacity) {
+        return nears(capacity.quota(), storeBytes) || nears(capacity.index(), indexBytes);
+    }
+
+    private static boolean nears(Capacity.LimitUse use, long addedBytes) {
+        return use.limitBytes() > 0 && use.usedBytes() + addedBytes > use.limitBytes() / 3 * 2;
     }
 
     private void write(Bytes bytes) throws IOException {

@@ -7,9 +7,13 @@ import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Closes an HTTP/2 connection whose client no longer answers. Confined to the connection's event loop.
 final class KeepalivePings {
+    private static final Logger LOG = LoggerFactory.getLogger(KeepalivePings.class);
+
     private final HttpConfig.Keepalive settings;
     private final ChannelHandlerContext ctx;
     private final Http2FrameWriter writer;
@@ -39,6 +43,8 @@ final class KeepalivePings {
         Duration left = settings.interval().minusNanos(System.nanoTime() - lastReadNanos);
         // the answer may be in a socket that the member does not read
         if (awaitsAnswer && ctx.channel().config().isAutoRead()) {
+            LOG.info("closing the connection of {}, which has not answered a ping within --grpc-keepalive-timeout",
+                    ctx.channel().remoteAddress());
             var _ = ctx.close();
             return;
         }
