@@ -299,8 +299,9 @@ final class UsersTest extends UsersServerTest {
         assertThat(as(root, "GET /v1/why?keys=false").body()).contains("\"strayRevision\":3").doesNotContain("secret");
     }
 
+    /// The member may still count the connection of the previous request.
     private static String withoutPeriods(String evidence) {
-        return evidence.replaceAll("\"coveredMillis\":[0-9]+", "");
+        return evidence.replaceAll("\"(coveredMillis|used|connections)\":[0-9]+", "");
     }
 
     @Test
