@@ -23,7 +23,9 @@ final class CatchUpCheck {
 
     private static final long FOREVER = Long.MAX_VALUE / 4;
     /// The entries may be sent to the absent member, again when it returns, and once more if its old connection breaks only then.
-    private static final int COPIES_MAX = 3;
+    /// A fourth copy follows if the member answers the start of the second one with its commit index, as in etcd: the leader takes that
+    /// for the answer to its probe, and then receives the rejections of the rest.
+    private static final int COPIES_MAX = 4;
     private static final int VALUE_BYTES_MAX = 1_000;
     private static final int READS_PER_TICK = 16;
     /// Limits the cost of a run. The follower is slow only for as long as the reads last.
