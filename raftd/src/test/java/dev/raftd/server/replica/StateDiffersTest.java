@@ -41,7 +41,7 @@ class StateDiffersTest {
             new ReplicaConfig.FlowControl(8, 2_000, 1 << 20), 20_000);
 
     /// Kills the member, changes the value in its entry at the index, and starts it again.
-    private static void tamper(TestCluster cluster, long id, long index) {
+    static void tamper(TestCluster cluster, long id, long index) {
         cluster.kill(id);
         DataDir dir = DataDir.open(cluster.nodes.get(id).disk, new Identity(id, 42));
         try (SegmentedLog log = Recovery.open(dir, new LogConfig(64 << 10, 1 << 20, 1)).log()) {
@@ -62,7 +62,7 @@ class StateDiffersTest {
                 CommandCodec.encode(new Proposal(proposal.origin(), proposal.requestId(), other.command())));
     }
 
-    private static long puts(TestCluster cluster, int count) {
+    static long puts(TestCluster cluster, int count) {
         long last = 0;
         for (int i = 0; i < count; i++) {
             last = cluster.put(cluster.leader(), "key" + i, "value").index();
