@@ -80,7 +80,8 @@ final class ArchitectureTest {
             "java.util.zip").because("raftctl verifies backups and does not contain the daemon");
 
     @ArchTest
-    static final ArchRule diagnosisIsPure = onlyDependOn("dev.raftd.why", "dev.raftd.why", "dev.raftd.api", "dev.raftd.quorum",
+    static final ArchRule diagnosisIsPure = onlyDependOn("dev.raftd.why", "dev.raftd.why", "dev.raftd.api", "dev.raftd.condition",
+            "dev.raftd.quorum",
             "com.fasterxml.jackson.annotation").because("the same evidence must give the same diagnosis");
 
     @ArchTest

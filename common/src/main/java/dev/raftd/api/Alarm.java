@@ -1,8 +1,19 @@
 package dev.raftd.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
 /// A problem on a member that requires operator action.
 ///
 /// @param code   a stable identifier in lower case
 /// @param detail one sentence about this occurrence
 /// @param next   the next safe step
-public record Alarm(String code, String detail, String next) {}
+/// @param kind   tells apart the conditions that share a code; null from members of 0.5.0 and earlier, like `facts`
+/// @param facts  the values in the sentences, by name
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record Alarm(String code, String detail, String next, @Nullable String kind, @Nullable Map<String, Object> facts) {
+    public Alarm(String code, String detail, String next) {
+        this(code, detail, next, null, null);
+    }
+}

@@ -20,7 +20,6 @@ record CopyTrouble(ClusterState state) {
             + "or free disk space; or delete keys and compact on the source, because a copy refuses both";
     private static final String LAG_NEXT = "check the network to the source, and the disks and the CPU of the copy; "
             + "it must catch up before the source compacts the missing revisions";
-    private static final String DISARM = "alarm disarm";
     private static final Set<CauseCode> NO_QUORUM = Set.of(CauseCode.MAJORITY_LOST, CauseCode.QUORUM_LOST);
 
     Diagnosis addTo(Diagnosis original) {
@@ -33,7 +32,7 @@ record CopyTrouble(ClusterState state) {
         if (newest.state().equals(FollowStatus.SWITCHED)) {
             return leader == null || copying == null ? original : afterSwitch(original, leader.id(), copying);
         }
-        Diagnosis diagnosis = original.withCauses(original.healthy(), original.causes().stream().map(CopyTrouble::onCopy).toList());
+        Diagnosis diagnosis = original.withCauses(original.healthy(), original.causes().stream().map(this::onCopy).toList());
         boolean isFenced = lacksLeader(original) ? newest.mayBlockSource(false) : copying != null && copying.mayBlockSource(true);
         if (isFenced) {
             // before the causes of single members, because the source's clients are affected too
@@ -64,11 +63,17 @@ record CopyTrouble(ClusterState state) {
         return withMinor(diagnosis, minor);
     }
 
+    boolean isForwardingRefused() {
+        Evidence leader = state.leader();
+        FollowStatus copying = leader == null ? null : follow(leader);
+        return copying != null && copying.state().equals(FollowStatus.FORWARDING) && !sourceAlarms(copying).isEmpty();
+    }
+
     @SuppressWarnings("deprecation") // deprecated only for other programs
     private static List<Cause> sourceAlarms(FollowStatus follow) {
         return follow.warnings().stream().filter(warning -> warning.startsWith(FollowStatus.SOURCE_ALARM))
                 .map(warning -> List.of(warning.split(SEPARATOR, 2)))
-                .map(parts -> new Cause(CauseCode.ALARM, 0, RefusedWrites.AT_SOURCE + parts.getFirst(), parts.getLast(), evidence(follow),
+                .map(parts -> new Cause(CauseCode.ALARM, 0, "forwarded writes fail: " + parts.getFirst(), parts.getLast(), evidence(follow),
                         0))
                 .toList();
     }
@@ -153,12 +158,13 @@ record CopyTrouble(ClusterState state) {
                 : List.of(source, "the copy has revision " + follow.revision() + ", and its lag is " + Phrases.time(follow.lagMillis()));
     }
 
-    private static Cause onCopy(Cause cause) {
+    private Cause onCopy(Cause cause) {
         if (cause.code() != CauseCode.STORE_FULL && cause.code() != CauseCode.STORE_FILLING) {
             return cause;
         }
+        boolean needsDisarming = state.members().stream().flatMap(ProcessTrouble::alarmsOf).anyMatch(ProcessTrouble::needsDisarming);
         String next = (cause.code() == CauseCode.STORE_FULL ? FULL_NEXT : FILLING_NEXT)
-                + (cause.next().contains(DISARM) ? "; then clear the copy's alarm: raftctl " + DISARM : "");
+                + (needsDisarming ? "; then clear the copy's alarm: raftctl alarm disarm" : "");
         return new Cause(cause.code(), cause.member(), cause.sentence(), next, cause.evidence(), cause.delayMillis());
     }
 }

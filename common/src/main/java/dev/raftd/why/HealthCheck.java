@@ -1,7 +1,7 @@
 package dev.raftd.why;
 
-import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
+import dev.raftd.condition.Effects;
 import dev.raftd.why.Why.WhyQuestion;
 import java.util.Set;
 
@@ -30,9 +30,13 @@ public record HealthCheck(Severity severity, Diagnosis diagnosis) {
             return new HealthCheck(Severity.OK, diagnosis);
         }
         boolean isOutage = survey.evidence().isEmpty() || diagnosis.causes().stream().map(Cause::code).anyMatch(OUTAGES::contains)
-                || diagnosis.causes().stream().anyMatch(RefusedWrites::stopsAllWrites)
-                || !canCommit(new ClusterState(survey));
+                || !acceptsWrites(new ClusterState(survey));
         return new HealthCheck(isOutage ? Severity.CRITICAL : Severity.WARNING, diagnosis);
+    }
+
+    private static boolean acceptsWrites(ClusterState state) {
+        return state.members().stream().noneMatch(member -> Effects.any(member, effects -> effects.severity == Effects.Severity.CLUSTER))
+                && !new CopyTrouble(state).isForwardingRefused() && canCommit(state);
     }
 
     private static boolean canCommit(ClusterState state) {
@@ -52,7 +56,7 @@ public record HealthCheck(Severity severity, Diagnosis diagnosis) {
     private static boolean canAppend(ClusterState state, long id) {
         Evidence member = state.member(id);
         return member == null
-                || !(isLoopStuck(member) || ErrorCode.DIRECTORY_LOST.toString().equals(member.notServingReason())
+                || !(isLoopStuck(member) || Effects.any(member, Effects::isWithdrawn)
                         || member.writer().full() || member.writer().stalledMillis() >= member.electionMillis());
     }
 

@@ -59,8 +59,7 @@ public final class PlaceTrouble {
     }
 
     private static Stream<Alarm> alarms(Evidence member, CauseCode code) {
-        return Stream.ofNullable(member.status()).flatMap(status -> status.alarms().stream())
-                .filter(alarm -> alarm.code().equals(code.toString()));
+        return ProcessTrouble.alarmsOf(member).filter(alarm -> alarm.code().equals(code.toString()));
     }
 
     /// The commands that store the new peer URLs; empty if no member has moved.

@@ -1,14 +1,17 @@
 package dev.raftd.why;
 
-import dev.raftd.api.StatusResponse;
 import dev.raftd.MemberIds;
 import dev.raftd.api.Alarm;
-import dev.raftd.api.ErrorCode;
-import dev.raftd.api.Evidence.Cpu;
 import dev.raftd.api.Evidence;
+import dev.raftd.api.Evidence.Cpu;
+import dev.raftd.api.StatusResponse;
+import dev.raftd.condition.AlarmText;
+import dev.raftd.condition.Effects;
+import dev.raftd.condition.MemberCondition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Problems of a member's process, CPU, memory or disk, according to its own evidence.
@@ -41,11 +44,12 @@ final class ProcessTrouble {
 
     private static Optional<Cause> notServing(Evidence e) {
         String name = MemberIds.member(e.id());
-        if (ErrorCode.MEMBER_REMOVED.toString().equals(e.notServingReason())) {
+        Effects refusal = Effects.ofRefusal(String.valueOf(e.notServingReason()));
+        if (refusal == Effects.REMOVED) {
             return Optional
                     .of(Cause.of(CauseCode.REMOVED, e.id(), name + " was removed from the cluster", name + ": it reports its own removal"));
         }
-        return ErrorCode.STATE_DIFFERS.toString().equals(e.notServingReason())
+        return refusal.isStoreWrong()
                 ? Optional.of(new Cause(CauseCode.STATE_DIFFERS, e.id(),
                         name + "'s store differs from the majority's, so it does not serve requests",
                         stepsToReplace(e), List.of(name + ": it leads only if no other member can"), 0))
@@ -54,8 +58,7 @@ final class ProcessTrouble {
 
     /// The member's alarm has the complete command, because only a member knows which ids were used before.
     private static String stepsToReplace(Evidence e) {
-        List<Alarm> alarms = e.status() == null ? List.of() : e.status().alarms();
-        return alarms.stream().filter(alarm -> alarm.code().equals(e.notServingReason())).map(Alarm::next).findFirst()
+        return alarmsOf(e).filter(alarm -> alarm.code().equals(e.notServingReason())).map(Alarm::next).findFirst()
                 .orElse(CauseCode.STATE_DIFFERS.next());
     }
 
@@ -243,18 +246,26 @@ final class ProcessTrouble {
 
     /// The member's alarms that no other cause covers.
     static List<Cause> alarms(@Nullable Evidence e) {
-        if (e == null || e.status() == null) {
+        if (e == null) {
             return List.of();
         }
-        return e.status().alarms().stream()
-                .filter(alarm -> !alarm.code().equals(ErrorCode.NO_SPACE.toString()) && !PlaceTrouble.covers(alarm))
+        return alarmsOf(e).filter(alarm -> Effects.of(alarm) != Effects.DISK_FULL && !PlaceTrouble.covers(alarm))
                 .map(alarm -> cause(e, alarm)).toList();
     }
 
+    static Stream<Alarm> alarmsOf(Evidence e) {
+        return e.status() == null ? Stream.empty() : e.status().alarms().stream();
+    }
+
+    /// Whether an alarm says that puts stay rejected until `alarm disarm`.
+    static boolean needsDisarming(Alarm alarm) {
+        return Effects.of(alarm) == Effects.STORE_FULL && AlarmText.facts(alarm, MemberCondition.StoreFull.class).needsDisarming();
+    }
+
     static Cause cause(Evidence e, Alarm alarm) {
-        CauseCode code = alarm.code().equals(ErrorCode.STORE_FULL.toString()) ? CauseCode.STORE_FULL : CauseCode.ALARM;
+        CauseCode code = Effects.of(alarm) == Effects.STORE_FULL ? CauseCode.STORE_FULL : CauseCode.ALARM;
         // several members can have the same alarm; if it names no member, the duplicates are merged
-        long member = alarm.code().equals(ErrorCode.TOO_MANY_CONNECTIONS.toString()) ? e.id() : 0;
+        long member = Effects.of(alarm) == Effects.CONNECTION_LIMIT ? e.id() : 0;
         return new Cause(code, member, (code == CauseCode.ALARM ? alarm.code() + ": " : "") + alarm.detail(), alarm.next(),
                 List.of(), 0);
     }

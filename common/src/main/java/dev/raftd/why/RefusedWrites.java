@@ -1,9 +1,9 @@
 package dev.raftd.why;
 
 import dev.raftd.MemberIds;
-import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.condition.Effects;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -12,15 +12,13 @@ import org.jspecify.annotations.NullMarked;
 /// earlier steps explain most of these states better, but they ask why an entry waits, and a refused write has no entry.
 @NullMarked
 final class RefusedWrites {
-    static final String AT_SOURCE = "forwarded writes fail: ";
-
     private RefusedWrites() {}
 
     static Diagnosis addTo(Diagnosis diagnosis, ClusterState state) {
         // before the causes of single members, because an operator must not repair a cluster that a copy has replaced
-        List<Cause> fences = state.members().stream().map(ProcessTrouble::alarms).flatMap(List::stream)
-                .filter(RefusedWrites::stopsAllWrites)
-                .distinct().toList();
+        List<Cause> fences = state.members().stream().flatMap(member -> ProcessTrouble.alarmsOf(member)
+                .filter(alarm -> Effects.of(alarm) == Effects.FENCED).map(alarm -> ProcessTrouble.cause(member, alarm))).distinct()
+                .toList();
         if (!fences.isEmpty()) {
             Diagnosis fenced = diagnosis.withProblems(fences, _ -> false);
             return fenced.withCauses(false, fenced.causes().stream().distinct().toList());
@@ -28,11 +26,6 @@ final class RefusedWrites {
         return diagnosis.healthy()
                 ? diagnosis.withProblems(state.members().stream().flatMap(RefusedWrites::causes).distinct().toList(), _ -> false)
                 : diagnosis;
-    }
-
-    static boolean stopsAllWrites(Cause cause) {
-        return cause.code() == CauseCode.ALARM
-                && Stream.of(ErrorCode.CORRUPT_ALARM + ":", AT_SOURCE).anyMatch(cause.sentence()::startsWith);
     }
 
     private static Stream<Cause> causes(Evidence member) {

@@ -159,7 +159,7 @@ final class SpaceTrouble {
             case Capacity.INDEX -> "set a larger heap on all members, and raise --index-limit if it is set";
             case Capacity.DISK -> "free space on the members' disks ('raftctl status' shows the fullest)";
             default -> "raise --quota on all members";
-        } + (full != null && full.next().contains("alarm disarm")
+        } + (full != null && ProcessTrouble.needsDisarming(full)
                 ? "; then " + (compacts ? "" : "compact, and ") + "clear the alarm: raftctl alarm disarm"
                 : "");
     }

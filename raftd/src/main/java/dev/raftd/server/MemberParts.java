@@ -11,6 +11,7 @@ import dev.raftd.server.audit.AuditLog;
 import dev.raftd.server.etcd.EtcdServices;
 import dev.raftd.server.follow.CopyDriver;
 import dev.raftd.server.gate.Gate;
+import dev.raftd.server.gate.WatchGate;
 import dev.raftd.server.http.ClientServer;
 import dev.raftd.server.http.Route;
 import dev.raftd.server.inspect.FollowMetrics;
@@ -107,6 +108,8 @@ final class MemberParts {
         http = configs.http();
         gate = new Gate(http, config.limits().requests(), new Gate.Security(config.security().auth(), outputs.audit), replica.requests(),
                 watches, dialer, budgets, copy);
+        WatchGate watchGate = gate.watches();
+        replica.conditions().listen((_, _, _) -> watchGate.checkPermits());
         etcd = new EtcdServices(new EtcdServices.LocalMember(configs.clusterId(), config.id(), config.timing().election().toMillis(),
                 replica::term, replica::revision, this::connectedMillis), config.limits().services(), gate, background);
         archived = new ArchivedReplica(configs.clusterId(), replica, files.recovered(), files.knownPeers(), CompletableFuture::join);
@@ -134,7 +137,6 @@ final class MemberParts {
                 () -> gate,
                 (before, revision) -> etcd.compacting(before, revision),
                 level -> background.execute(() -> outputs.onLevel.accept(level)),
-                () -> gate.watches().checkPermits(),
                 new ReplicaListeners.Forwarding(() -> copy.forwarder(), Thread::startVirtualThread),
                 new Inspector.Reports(() -> archiver == null ? null : archiver.status(), () -> copy.status(), tls::evidence));
     }

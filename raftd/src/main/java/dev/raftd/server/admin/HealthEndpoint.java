@@ -2,7 +2,7 @@ package dev.raftd.server.admin;
 
 import dev.raftd.api.Alarm;
 import dev.raftd.api.DrainResponse;
-import dev.raftd.api.ErrorCode;
+import dev.raftd.condition.Effects;
 import dev.raftd.server.gate.Caller;
 import dev.raftd.server.gate.Gate;
 import dev.raftd.server.http.Arrival;
@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Serves health checks, the version, metrics and the process's log.
@@ -125,7 +126,7 @@ final class HealthEndpoint {
     /// @param memberAlarms this member's alarms
     /// @param raised       alarms that clients raised
     private static @Nullable String activeAlarm(List<Alarm> memberAlarms, List<StoreAlarm> raised, List<String> excluded) {
-        boolean full = memberAlarms.stream().anyMatch(a -> a.code().equals("store_full") || a.code().equals("no_space"))
+        boolean full = memberAlarms.stream().anyMatch(alarm -> Effects.of(alarm).etcd == Effects.Etcd.NOSPACE)
                 || isRaised(StoreAlarm.AlarmCause.NO_SPACE, raised);
         if (full && !excluded.contains("NOSPACE")) {
             return "ALARM NOSPACE";
@@ -225,23 +226,22 @@ final class HealthEndpoint {
     private void run(Caller caller, HealthCheck check, Consumer<@Nullable String> outcome) {
         switch (check) {
             case DATA_CORRUPTION -> {
-                Failure reason = gate.notServingReason();
-                boolean stateDiffers = reason != null && reason.code() == ErrorCode.STATE_DIFFERS;
+                boolean stateDiffers = isRefusing(Effects::isStoreWrong);
                 read(caller, true, raised -> outcome.accept(isRaised(StoreAlarm.AlarmCause.CORRUPT, raised) ? CORRUPT : null),
                         fault -> outcome.accept(stateDiffers ? CORRUPT : null));
             }
             case SERIALIZABLE_READ -> read(caller, true, raised -> outcome.accept(null), outcome::accept);
-            case LIVENESS -> read(caller, true, raised -> outcome.accept(null), fault -> outcome.accept(onlyVotes() ? null : fault));
+            case LIVENESS ->
+                read(caller, true, raised -> outcome.accept(null), fault -> outcome.accept(isRefusing(Effects::isLive) ? null : fault));
             case LINEARIZABLE_READ -> read(caller, false, raised -> outcome.accept(null), outcome::accept);
             case DRAINING -> outcome.accept(departure.isActive() ? "the member is about to stop or to be removed" : null);
             case NON_LEARNER -> outcome.accept(gate.isLearner() ? "not supported for learner" : null);
         }
     }
 
-    /// Whether this member runs only because the others may need its vote. A restart would take that away and repair nothing.
-    private boolean onlyVotes() {
+    private boolean isRefusing(Predicate<Effects> test) {
         Failure reason = gate.notServingReason();
-        return reason != null && (reason.code() == ErrorCode.STATE_DIFFERS || reason.code() == ErrorCode.MEMBER_REMOVED);
+        return reason != null && test.test(Effects.ofRefusal(reason.code().toString()));
     }
 
     void processLog(ClientRequest request, Exchange exchange) {

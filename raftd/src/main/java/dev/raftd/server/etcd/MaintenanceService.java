@@ -4,6 +4,7 @@ import dev.raftd.api.Alarm;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.api.TransferResponse;
+import dev.raftd.condition.Effects;
 import dev.raftd.server.admin.EtcdVersion;
 import dev.raftd.server.etcd.CompactionHash.RevisionHash;
 import dev.raftd.server.gate.Access;
@@ -22,7 +23,6 @@ import dev.raftd.server.memory.Budget;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
-import dev.raftd.server.tls.MemberTls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -107,9 +107,7 @@ final class MaintenanceService {
     /// Lists the member's own alarms, the alarms that clients raised, and an error if there is no leader.
     private static List<String> errors(StatusResponse s, List<StoreAlarm> raised) {
         List<String> errors = new ArrayList<>(s.alarms().stream()
-                // tools restart or remove a member that reports errors, which would not help with these alarms
-                .filter(alarm -> !alarm.code().equals(ErrorCode.TOO_MANY_CONNECTIONS.toString())
-                        && !alarm.code().equals(MemberTls.RELOAD_FAILED))
+                .filter(alarm -> Effects.of(alarm).etcd != Effects.Etcd.NOTHING)
                 .map(Alarm::detail).toList());
         raised.stream().map(MaintenanceService::toProto)
                 .forEach(alarm -> errors
@@ -170,10 +168,10 @@ final class MaintenanceService {
     /// Combines this member's own alarms with those in the store. If the store has a NOSPACE alarm, the member's own is omitted.
     private static List<EtcdApi.AlarmMember> activeAlarms(StatusResponse s, List<StoreAlarm> raised) {
         boolean noSpace = raised.stream().anyMatch(alarm -> alarm.cause() == StoreAlarm.AlarmCause.NO_SPACE);
-        Stream<EtcdApi.AlarmMember> localAlarms = s.alarms().stream().map(a -> switch (a.code()) {
-            case "no_space", "store_full" -> noSpace ? EtcdApi.AlarmType.NONE : EtcdApi.AlarmType.NOSPACE;
-            case "state_differs" -> EtcdApi.AlarmType.CORRUPT;
-            default -> EtcdApi.AlarmType.NONE;
+        Stream<EtcdApi.AlarmMember> localAlarms = s.alarms().stream().map(a -> switch (Effects.of(a).etcd) {
+            case NOSPACE -> noSpace ? EtcdApi.AlarmType.NONE : EtcdApi.AlarmType.NOSPACE;
+            case CORRUPT -> EtcdApi.AlarmType.CORRUPT;
+            case NOTHING, ERROR -> EtcdApi.AlarmType.NONE;
         }).filter(type -> type != EtcdApi.AlarmType.NONE)
                 .map(type -> EtcdApi.AlarmMember.newBuilder().setMemberID(s.self().id()).setAlarm(type).build());
         return Stream.concat(localAlarms, raised.stream().map(MaintenanceService::toProto)).distinct().toList();

@@ -1,8 +1,8 @@
 package dev.raftd.server.gate;
 
 import dev.raftd.api.Bytes;
-import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Limit;
+import dev.raftd.condition.Effects;
 import dev.raftd.raft.EntryId;
 import dev.raftd.server.auth.Digests;
 import dev.raftd.server.fair.WriteTurns;
@@ -81,7 +81,7 @@ final class Guard {
     @Nullable
     Failure stateDiffers() {
         Failure reason = requests.notServingReason();
-        return reason != null && reason.code() == ErrorCode.STATE_DIFFERS ? reason : null;
+        return reason != null && Effects.ofRefusal(reason.code().toString()).isStoreWrong() ? reason : null;
     }
 
     long leaseCount() {

@@ -1,10 +1,9 @@
 package dev.raftd.server.http;
 
-import dev.raftd.MemberIds;
-import dev.raftd.api.Alarm;
-import dev.raftd.api.ErrorCode;
+import dev.raftd.condition.Conditions;
+import dev.raftd.condition.Effects;
+import dev.raftd.condition.MemberCondition;
 import dev.raftd.server.gate.Caller;
-import dev.raftd.server.inspect.Alarms;
 import dev.raftd.server.net.EventLoops;
 import dev.raftd.server.net.ListenerRole;
 import dev.raftd.server.net.Listeners;
@@ -107,15 +106,13 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
     }
 
     /// Raises an alarm while new clients are rejected. Clears it later, so that it does not flap. Only one thread may call this.
-    public void reportConnectionLimit(Alarms alarms, long nowNanos) {
-        ErrorCode code = ErrorCode.TOO_MANY_CONNECTIONS;
+    public void reportConnectionLimit(Conditions conditions, long nowNanos) {
         Optional<String> error = context.connectionLimits().reachedLimit();
         if (error.isPresent()) {
             limitReachedNanos = nowNanos;
-            alarms.raise(new Alarm(code.toString(), MemberIds.member(context.config().id()) + " rejects new clients: " + error.get(),
-                    code.next()));
+            conditions.raise(new MemberCondition.ConnectionLimit(error.get()));
         } else if (nowNanos - limitReachedNanos >= LIMIT_ALARM.toNanos()) {
-            alarms.clear(code.toString());
+            conditions.clear(Effects.CONNECTION_LIMIT);
         }
     }
 

@@ -1,34 +1,25 @@
 package dev.raftd.server.inspect;
 
-import dev.raftd.api.Alarm;
-import java.util.List;
-import java.util.concurrent.ConcurrentSkipListMap;
+import dev.raftd.condition.Conditions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The active alarms of this member, at most one per code. Thread-safe.
+/// Logs the alarms of this member.
 public final class Alarms {
     private static final Logger LOG = LoggerFactory.getLogger(Alarms.class);
 
-    private final ConcurrentSkipListMap<String, Alarm> raised = new ConcurrentSkipListMap<>();
+    private Alarms() {}
 
-    /// Raises an alarm, or replaces one with the same code. Only new alarms are logged.
-    public void raise(Alarm alarm) {
-        if (raised.put(alarm.code(), alarm) == null) {
-            LOG.error("alarm {}: {}; {}", alarm.code(), alarm.detail(), alarm.next());
-        }
-    }
-
-    /// Clears an alarm.
-    public void clear(String code) {
-        Alarm before = raised.remove(code);
-        if (before != null) {
-            LOG.info("alarm {} cleared: {}", code, before.detail());
-        }
-    }
-
-    /// The active alarms, sorted by code.
-    public List<Alarm> list() {
-        return List.copyOf(raised.values());
+    /// Conditions whose alarms are logged when they begin and end.
+    public static Conditions logged(long self) {
+        Conditions conditions = new Conditions(self);
+        conditions.listen((_, alarm, isActive) -> {
+            if (alarm != null && isActive) {
+                LOG.error("alarm {}: {}; {}", alarm.code(), alarm.detail(), alarm.next());
+            } else if (alarm != null) {
+                LOG.info("alarm {} cleared: {}", alarm.code(), alarm.detail());
+            }
+        });
+        return conditions;
     }
 }

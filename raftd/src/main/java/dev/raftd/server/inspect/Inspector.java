@@ -126,7 +126,7 @@ public final class Inspector implements Inspection {
         Observation observed = member.observe();
         leaderChanges.sample(observed.view().leader(), observed.view().term(), nowMillis);
         long syncMillis = instruments.counters().syncs.recentMaxNanos(nowNanos) / 1_000_000;
-        watch.sample(observed, instruments.alarms().list(), syncMillis, nowMillis);
+        watch.sample(observed, instruments.conditions().alarms(), syncMillis, nowMillis);
         samples.sample(observed.peers().links(), lastStatus, syncMillis, nowMillis);
         diagnosis.sample(diagnostics.isLoopResponsive(observed) ? lastEvidence : diagnostics.evidence(observed), nowMillis);
         // if the mailbox is full, the metrics keep the previous status

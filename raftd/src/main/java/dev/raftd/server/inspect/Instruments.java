@@ -1,5 +1,6 @@
 package dev.raftd.server.inspect;
 
+import dev.raftd.condition.Conditions;
 import dev.raftd.recording.FlightRecorder;
 import dev.raftd.recording.ReadyRing;
 import dev.raftd.server.journey.JourneyRecorder;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param stalls   stalls of the whole process
 /// @param readys   the most recent Readys
 /// @param recorder null if recording is disabled
-public record Instruments(Counters counters, Alarms alarms, Traffic traffic, LoopMonitor loop, ProcessStalls stalls, ReadyRing readys,
+public record Instruments(Counters counters, Conditions conditions, Traffic traffic, LoopMonitor loop, ProcessStalls stalls,
+        ReadyRing readys,
         JourneyRecorder journeys, OverwrittenEntries overwritten,
         @Nullable FlightRecorder recorder) {}

@@ -3,6 +3,8 @@ package dev.raftd.server.inspect;
 import dev.raftd.api.Capacity;
 import dev.raftd.api.StatusResponse.DiskStatus;
 import dev.raftd.api.StatusResponse.ScrubStatus;
+import dev.raftd.condition.Conditions;
+import dev.raftd.condition.Effects;
 import dev.raftd.recording.FlightRecorder;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.storage.SegmentedLog;
@@ -93,19 +95,20 @@ final class ReplicaMetrics {
                 () -> replica.get().view().store().quotaBytes());
         gauge("raftd_store_effective_quota_bytes",
                 "Size at which the store reaches its quota or, at its current mix of keys and values, its index limit",
-                () -> effectiveQuota(replica.get(), instruments.alarms()));
+                () -> effectiveQuota(replica.get(), instruments.conditions()));
         gauge("raftd_watches", "Client watches on this member", () -> replica.get().clients().watches().count());
         gauge("raftd_watches_behind", "Watches whose clients have not accepted all changes yet",
                 () -> replica.get().clients().watches().behind());
         GaugeWithCallback.builder().name("raftd_alarm").help("1 for each active alarm").labelNames("code")
-                .callback(callback -> instruments.alarms().list().forEach(alarm -> callback.call(1, alarm.code()))).register(registry);
+                .callback(callback -> instruments.conditions().alarms().forEach(alarm -> callback.call(1, alarm.code())))
+                .register(registry);
     }
 
     /// etcd's alert rules compare the size with one limit, so this combines the two.
-    private static double effectiveQuota(Observation member, Alarms alarms) {
+    private static double effectiveQuota(Observation member, Conditions conditions) {
         StoreState store = member.view().store();
         double quota = store.quotaBytes() == 0 ? Double.POSITIVE_INFINITY : (double) store.quotaBytes();
-        if (store.isAtQuota() && !store.spaceAlarm() && alarms.list().stream().anyMatch(alarm -> alarm.code().equals("store_full"))) {
+        if (store.isAtQuota() && !store.spaceAlarm() && conditions.has(Effects.STORE_FULL)) {
             // a small store rejects puts well below the rule's 95 % of its quota
             quota = (double) StoreState.fullBytes(store.quotaBytes());
         }

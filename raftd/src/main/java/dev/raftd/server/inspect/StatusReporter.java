@@ -54,7 +54,7 @@ final class StatusReporter {
         return new StatusResponse(self,
                 new RaftState(basic.state().toString(), basic.term(), basic.vote(), basic.lead(), basic.leadTransferee()),
                 log.status(status.log()),
-                config, peers, store(seen), seen.disk().status(), instruments.alarms().list(),
+                config, peers, store(seen), seen.disk().status(), instruments.conditions().alarms(),
                 instruments.readys().seq(), (now - startNanos) / 1_000_000, activity(seen, raft.uncommittedBytes(), now),
                 new StatusResponse.FormatStatus(seen.view().store().level(), seen.peers().announcedLevel()), seen.capacity(),
                 reports.backup().get(), reports.follow().get());

@@ -1,10 +1,7 @@
 package dev.raftd.server.membership;
 
-import java.util.Objects;
-import java.util.stream.Collectors;
-import dev.raftd.api.ErrorCode;
-import dev.raftd.api.Member.PendingRole;
 import dev.raftd.api.Member;
+import dev.raftd.api.Member.PendingRole;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.raft.StateType;
 import dev.raftd.raftpb.ConfState;
@@ -14,6 +11,7 @@ import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,25 +21,19 @@ import org.jspecify.annotations.Nullable;
 /// @param reader      opens a view that is at least as new as `store`; the caller must close the view
 /// @param conf        the configuration at the store's applied index
 /// @param leader      0 for none
-/// @param removed     whether this member was removed from the cluster
 /// @param waitReasons for each member with a pending promotion, what it waits for; empty unless this member leads
 public record MemberView(StoreState store, Supplier<StoreView> reader, ConfState conf, long leader, long term, StateType state,
-        boolean removed,
         Map<Long, String> waitReasons) {
     public MemberView withStore(StoreState newStore, ConfState newConf) {
-        return new MemberView(newStore, reader, newConf, leader, term, state, removed, waitReasons);
+        return new MemberView(newStore, reader, newConf, leader, term, state, waitReasons);
     }
 
     public MemberView withLeader(long newLeader, long newTerm, StateType newState) {
-        return new MemberView(store, reader, conf, newLeader, newTerm, newState, removed, Map.of());
-    }
-
-    public MemberView asRemoved() {
-        return new MemberView(store, reader, conf, leader, term, state, true, Map.of());
+        return new MemberView(store, reader, conf, newLeader, newTerm, newState, Map.of());
     }
 
     public MemberView withWaitReasons(Map<Long, String> newWaitReasons) {
-        return new MemberView(store, reader, conf, leader, term, state, removed, newWaitReasons);
+        return new MemberView(store, reader, conf, leader, term, state, newWaitReasons);
     }
 
     public boolean leads() {
@@ -60,9 +52,8 @@ public record MemberView(StoreState store, Supplier<StoreView> reader, ConfState
         return isVoter(id) || isLearner(id);
     }
 
-    /// @param self this member; once it is removed, its requests fail with that reason
     public ServingRole servingRole(long self) {
-        if (isVoter(self) || removed) {
+        if (isVoter(self)) {
             return ServingRole.FULL;
         }
         MemberInfo info = store.members().get(self);
@@ -114,19 +105,8 @@ public record MemberView(StoreState store, Supplier<StoreView> reader, ConfState
         return info == null ? null : info.peerUrl();
     }
 
-    /// Why this member does not serve requests, for a client.
-    public String closedDetail(ErrorCode code) {
-        if (code == ErrorCode.STATE_DIFFERS) {
-            return "the store of this member differs from that of the majority";
-        }
-        if (code == ErrorCode.DIRECTORY_LOST) {
-            return "the data directory of this member is gone or is another one, so it serves only snapshots and serializable reads";
-        }
-        if (code != ErrorCode.MEMBER_REMOVED) {
-            return "this member is shutting down";
-        }
-        String others = store().members().values().stream().map(MemberInfo::clientUrl).filter(Objects::nonNull)
-                .collect(Collectors.joining(", "));
-        return "this member was removed from the cluster" + (others.isEmpty() ? "" : "; use another member: " + others);
+    /// The known client URLs of the members.
+    public List<String> clientUrls() {
+        return store.members().values().stream().map(MemberInfo::clientUrl).filter(Objects::nonNull).toList();
     }
 }

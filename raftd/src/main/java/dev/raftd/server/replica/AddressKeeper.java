@@ -2,13 +2,16 @@ package dev.raftd.server.replica;
 
 import dev.raftd.MemberIds;
 import dev.raftd.api.Alarm;
+import dev.raftd.condition.AlarmText;
+import dev.raftd.condition.Conditions;
+import dev.raftd.condition.Effects;
+import dev.raftd.condition.MemberCondition;
 import dev.raftd.lab.Lab.LabEvent.Note;
 import dev.raftd.raft.Storage;
-import dev.raftd.server.incarnation.Occupant.Standing;
 import dev.raftd.server.incarnation.Occupant;
+import dev.raftd.server.incarnation.Occupant.Standing;
 import dev.raftd.server.incarnation.OwnAddress;
 import dev.raftd.server.incarnation.SenderRules;
-import dev.raftd.server.inspect.Alarms;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.membership.MemberChange;
 import dev.raftd.server.storage.AddressFiles;
@@ -16,10 +19,9 @@ import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.storage.Verdicts;
 import dev.raftd.server.task.Task;
-import dev.raftd.why.CauseCode;
-import dev.raftd.why.PlaceAlarms;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -74,7 +76,6 @@ public final class AddressKeeper {
     private final AddressFiles files;
     /// When a clone or a second cluster last showed itself.
     private volatile long seenTick;
-    private volatile @Nullable Alarm foundedTwice;
     private boolean hasWarnedOfListener;
     private AddressFiles.@Nullable Note note;
 
@@ -98,16 +99,15 @@ public final class AddressKeeper {
         return Task.of("the check of the peer URL", "address", 0, PERIOD_MILLIS, this::run);
     }
 
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     private void run() {
         if ((replica.processor.tick() - seenTick) * replica.config.timing().tickMillis() > SEEN_ALARM_MILLIS) {
-            alarms().clear(CauseCode.DUPLICATE_MEMBER.toString());
-            alarms().clear(PlaceAlarms.SECOND_CLUSTER);
+            conditions().clear(Effects.CLONE_SEEN);
+            conditions().clear(Effects.SECOND_CLUSTER);
         }
         SortedMap<Long, String> others = new TreeMap<>();
         replica.view().store().members().forEach((id, member) -> others.put(id, member.peerUrl()));
         String stored = others.remove(self());
-        if (replica.writer.isAbandoned()) {
+        if (conditions().any(Effects::isWithdrawn)) {
             own.checked(Standing.WITHDRAWN);
             return;
         }
@@ -120,14 +120,14 @@ public final class AddressKeeper {
                 !others.isEmpty());
         boolean isNews = !now.equals(note);
         save(now);
+        if (!now.hasMoved() || !now.hasPeers()) {
+            conditions().clear(Effects.MOVED);
+            conditions().clear(Effects.MOVE_CONFIRMED);
+        }
         if (now.hasMoved()) {
             moved(now, isNews, others);
-        } else {
-            alarms().clear(CauseCode.MEMBER_MOVED.toString());
-            avoidLeading(false);
-            if (files.endMove()) {
-                LOG.info("the confirmed move ends, because the settings agree with the stored peer URL, {}", stored);
-            }
+        } else if (files.endMove()) {
+            LOG.info("the confirmed move ends, because the settings agree with the stored peer URL, {}", stored);
         }
         if (replica.view().leads()) {
             network.get().detours().forEach(this::storeIfConfirmed);
@@ -136,9 +136,9 @@ public final class AddressKeeper {
 
     /// The witness may be down at the next start.
     private void storeVerdict() {
-        Alarm alarm = foundedTwice;
-        if (alarm != null && !verdicts.has(Verdicts.Kind.STATE_DIFFERS)) {
-            verdicts.store(Verdicts.Kind.STATE_DIFFERS, alarm.detail());
+        MemberCondition twice = conditions().first(Effects.FOUNDED_TWICE::equals);
+        if (twice != null && !verdicts.has(Verdicts.Kind.STATE_DIFFERS)) {
+            verdicts.store(Verdicts.Kind.STATE_DIFFERS, Objects.requireNonNull(AlarmText.alarm(self(), twice)).detail());
         }
     }
 
@@ -166,21 +166,21 @@ public final class AddressKeeper {
         return own.announced(stored);
     }
 
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     private void moved(AddressFiles.Note now, boolean isNews, Map<Long, String> others) {
         List<String> confirmedUrls = files.confirmedMove();
-        Alarm alarm = PlaceAlarms.moved(self(), now.storedUrl(), now.actualUrl(), files.root().path(""), confirmedUrls != null);
+        MemberCondition moved = new MemberCondition.Moved(now.storedUrl(), now.actualUrl(), files.root().path(""), confirmedUrls != null);
         if (now.hasPeers()) {
-            alarms().raise(alarm);
+            // until the move is confirmed, this member leads last, because followers forward requests to the leader's stored URL
+            conditions().raise(moved);
+            conditions().clear(confirmedUrls == null ? Effects.MOVE_CONFIRMED : Effects.MOVED);
         } else if (isNews) {
+            Alarm alarm = Objects.requireNonNull(AlarmText.alarm(self(), moved));
             LOG.warn("{}; before you add members, {}", alarm.detail(), alarm.next());
         }
 
         if (own.standing(now.storedUrl()) != Standing.CONFIRMED) {
             own.checked(checkLog(now, others, confirmedUrls != null));
         }
-        // followers forward requests to the leader's stored URL
-        avoidLeading(confirmedUrls == null && now.hasPeers());
         if (confirmedUrls != null && replica.view().leads()) {
             storeIfConfirmed(self(), now.actualUrl());
         }
@@ -220,10 +220,6 @@ public final class AddressKeeper {
         }
     }
 
-    private void avoidLeading(boolean avoids) {
-        replica.processor.handover().moved(avoids);
-    }
-
     private void save(AddressFiles.Note now) {
         try {
             if (!now.equals(note)) {
@@ -253,15 +249,13 @@ public final class AddressKeeper {
     }
 
     /// A second process of a member was refused.
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     public void duplicateSeen(long member, String detail) {
         seenTick = replica.processor.tick();
-        alarms().raise(PlaceAlarms.duplicate(member, detail));
+        conditions().raise(new MemberCondition.CloneSeen(member, detail));
     }
 
     /// A sender knows this member with another directory. If it never was a member here, the cluster was founded twice. Only a single
     /// member then stops serving, because a stray of an earlier installation must not stop a majority.
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     public void knownWithOtherDirectory(long sender) {
         StoreState store = replica.view().store();
         if (!store.members().containsKey(self()) || store.members().containsKey(sender) || store.wasRemoved(sender)
@@ -269,13 +263,10 @@ public final class AddressKeeper {
             return;
         }
         if (store.members().size() == 1) {
-            Alarm alarm = PlaceAlarms.foundedTwice(self(), sender, files.root().path(""));
-            foundedTwice = alarm;
-            alarms().raise(alarm);
-            replica.foundedTwice();
+            conditions().raise(new MemberCondition.FoundedTwice(sender, files.root().path("")));
         } else {
             seenTick = replica.processor.tick();
-            alarms().raise(PlaceAlarms.secondCluster(self(), sender));
+            conditions().raise(new MemberCondition.SecondCluster(sender));
         }
     }
 
@@ -291,7 +282,7 @@ public final class AddressKeeper {
         return replica.config.self().clusterId();
     }
 
-    private Alarms alarms() {
-        return replica.instruments().alarms();
+    private Conditions conditions() {
+        return replica.conditions();
     }
 }

@@ -1,5 +1,6 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.condition.Effects;
 import dev.raftd.raft.Storage;
 import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.archive.ArchiveSource;
@@ -51,7 +52,7 @@ public record ArchivedReplica(long clusterId, Replica replica, Recovery.Recovere
 
     /// The site of this member while it runs. A learner cannot help to form a quorum, and a wrong store must not become a new cluster's.
     public MemberSite describe(MemberSite site) {
-        if (replica.isWrong() || replica.writer.isAbandoned()) {
+        if (replica.conditions().any(Effects::withholdsData)) {
             return site.with(MemberSite.DAMAGED, null);
         }
         if (replica.requests().isLearner()) {

@@ -1,6 +1,8 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.api.ErrorCode;
+import dev.raftd.condition.Conditions;
+import dev.raftd.condition.Effects;
 import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.MemberView;
@@ -29,14 +31,17 @@ final class Backups {
     private final Executor background;
     private final int timeoutTicks;
     private final List<PendingBackup> waiting = new ArrayList<>();
-    /// Null while the member has its data directory.
-    private @Nullable Long rescuedCluster;
+    private final Conditions conditions;
+    private final long clusterId;
 
-    Backups(SnapshotFiles files, Compactor compactor, Executor background, int requestTimeoutTicks) {
+    Backups(SnapshotFiles files, Compactor compactor, Executor background, int requestTimeoutTicks, long clusterId,
+            Conditions conditions) {
         this.files = files;
         this.compactor = compactor;
         this.background = background;
         timeoutTicks = TIMEOUT_FACTOR * requestTimeoutTicks;
+        this.conditions = conditions;
+        this.clusterId = clusterId;
     }
 
     /// @param term term of the entry at the store's applied index
@@ -63,8 +68,7 @@ final class Backups {
         if (waiting.isEmpty()) {
             return;
         }
-        if (rescuedCluster != null) {
-            long clusterId = rescuedCluster;
+        if (conditions.any(Effects::isWithdrawn)) {
             for (PendingBackup request : take(_ -> true)) {
                 StoreView store = view.reader().get();
                 SnapshotMetadata metadata = new SnapshotMetadata(view.conf(), store.appliedIndex(), term);
@@ -80,11 +84,6 @@ final class Backups {
         if (!waiting.isEmpty()) {
             compactor.take(view, term, () -> failAll(ErrorCode.NO_SPACE, "the disk has no space for a snapshot"));
         }
-    }
-
-    /// From now on, answers without the disk.
-    void rescue(long clusterId) {
-        rescuedCluster = clusterId;
     }
 
     private List<PendingBackup> take(Predicate<PendingBackup> which) {

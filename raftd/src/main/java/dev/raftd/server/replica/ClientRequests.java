@@ -6,6 +6,9 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Limit;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.TransferResponse;
+import dev.raftd.condition.AlarmText;
+import dev.raftd.condition.Effects;
+import dev.raftd.condition.MemberCondition;
 import dev.raftd.node.Event;
 import dev.raftd.raft.EntryId;
 import dev.raftd.raft.RawNode;
@@ -37,7 +40,6 @@ import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -61,7 +63,6 @@ final class ClientRequests implements Requests {
     private final LongSupplier nanoTime;
     private final Counters counters;
     private final JourneyRecorder journeys;
-    private volatile boolean closing;
     private volatile boolean hasAnnounced;
     private final @Nullable ForwardedCalls forwarded;
 
@@ -79,11 +80,6 @@ final class ClientRequests implements Requests {
         leaderRequests = new LeaderRequests(config, processor, this::submit, environment.probe(), background);
         ReplicaListeners.Forwarding forwarding = replica.listeners.forwarding();
         forwarded = forwarding == null ? null : new ForwardedCalls(replica, forwarding.forwarder(), forwarding.threads());
-    }
-
-    /// Rejects requests from now on.
-    void close() {
-        closing = true;
     }
 
     @Override
@@ -132,7 +128,7 @@ final class ClientRequests implements Requests {
             return;
         }
         // a follower answers a write once it has applied it, which needs space in its own log
-        if (replica.isDiskFull()) {
+        if (processor.conditions.has(Effects.DISK_FULL)) {
             reply.failed(Failure.notApplied(ErrorCode.NO_SPACE, "the disk of " + MemberIds.member(self) + " is full"));
             return;
         }
@@ -267,8 +263,7 @@ final class ClientRequests implements Requests {
 
     /// Like [#refused], for a request that a member without its directory still serves.
     private boolean refusedForRescue(Reply<?> reply) {
-        Failure failure = notServingReason();
-        return failure != null && failure.code() != ErrorCode.DIRECTORY_LOST && refused(reply);
+        return processor.conditions.any(effects -> effects.refuses() && effects.service != Effects.Service.RESCUE) && refused(reply);
     }
 
     private boolean refused(Reply<?> reply) {
@@ -281,15 +276,11 @@ final class ClientRequests implements Requests {
 
     @Override
     public @Nullable Failure notServingReason() {
-        MemberView view = processor.view();
-        // a wrong store comes first, because watches continue in the other cases
-        ErrorCode code = replica.isWrong()
-                ? ErrorCode.STATE_DIFFERS
-                : view.removed() ? ErrorCode.MEMBER_REMOVED : closing ? ErrorCode.SHUTTING_DOWN : null;
-        if (code == null && replica.writer.isAbandoned()) {
-            code = ErrorCode.DIRECTORY_LOST;
-        }
-        return code == null ? null : Failure.notApplied(code, view.closedDetail(code));
+        return refusal(processor.conditions.first(Effects::refuses));
+    }
+
+    static @Nullable Failure refusal(@Nullable MemberCondition condition) {
+        return condition == null ? null : Failure.notApplied(Effects.of(condition).error(), AlarmText.refusal(condition));
     }
 
     private void offer(Event event, Reply<?> reply) {
@@ -348,7 +339,7 @@ final class ClientRequests implements Requests {
 
     @Override
     public List<String> clientUrls() {
-        return processor.view().store().members().values().stream().map(MemberInfo::clientUrl).filter(Objects::nonNull).toList();
+        return processor.view().clientUrls();
     }
 
     @Override
@@ -358,7 +349,8 @@ final class ClientRequests implements Requests {
 
     @Override
     public ServingRole servingRole() {
-        return processor.view().servingRole(self);
+        // the requests of a removed member fail with that reason
+        return processor.conditions.has(Effects.REMOVED) ? ServingRole.FULL : processor.view().servingRole(self);
     }
 
     @Override

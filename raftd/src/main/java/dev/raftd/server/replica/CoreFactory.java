@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 record CoreFactory(ReplicaConfig config, LongSupplier nanoTime) {
     Instruments instruments(Replica.FlightRecording recording, long commit) {
         ReplicaConfig.ReplicaLimits limits = config.limits();
-        return new Instruments(new Counters(), new Alarms(), new Traffic(),
+        return new Instruments(new Counters(), Alarms.logged(config.self().id()), new Traffic(),
                 new LoopMonitor(config.timing().tickNanos(), config.timing().electionNanos(), nanoTime), new ProcessStalls(),
                 new ReadyRing(config.self().id(), limits.readys().count(), limits.readys().bytes(), CommandText::of),
                 new JourneyRecorder(config.self().id(), config.recording().journeyEntries(), commit, nanoTime),

@@ -1,9 +1,9 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.condition.MemberCondition;
 import dev.raftd.server.storage.OwnedDirectory;
 import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.task.Task;
-import dev.raftd.why.PlaceAlarms;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -53,15 +53,11 @@ public final class DirectoryWatch implements FatalHandler {
         return replica.ignoredLeaderTick - withdrawnTick >= (long) PROOF_TIMEOUTS * replica.config.timing().electionTicks();
     }
 
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     private @Nullable String check() {
         Replica replica = member.get();
         String loss = replica == null ? null : directory.findLoss();
-        if (replica != null && loss != null && !replica.writer.isAbandoned()) {
-            replica.writer.abandon();
-            replica.runOnLoop(replica.processor::directoryLost);
-            replica.instruments().alarms()
-                    .raise(PlaceAlarms.directoryLost(replica.config.self().id(), loss, replica.config.self().clientUrl()));
+        if (replica != null && loss != null) {
+            replica.conditions().raise(new MemberCondition.DirectoryLost(loss, replica.config.self().clientUrl()));
         }
         return loss;
     }

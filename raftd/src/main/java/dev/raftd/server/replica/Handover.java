@@ -1,10 +1,10 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.condition.Effects;
+import dev.raftd.condition.MemberCondition;
 import dev.raftd.raft.RawNode;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.SortedSet;
 
 /// Hands the leadership to a member that is better suited for it. Confined to the raft loop.
 final class Handover {
@@ -16,11 +16,6 @@ final class Handover {
     private final ReplicaConfig config;
     private final long self;
     private final RawNode raft;
-    /// The members whose store matches the majority's, one of which should lead; empty unless this process found the divergence.
-    private SortedSet<Long> correctMembers = Collections.emptySortedSet();
-    private boolean hasDiverged;
-    private boolean hasLostDirectory;
-    private volatile boolean hasMoved;
     private int transferCount;
 
     Handover(ReadyProcessor processor, ReplicaConfig config, RawNode raft) {
@@ -30,22 +25,8 @@ final class Handover {
         self = config.self().id();
     }
 
-    void stateDiffers(SortedSet<Long> correct) {
-        hasDiverged = true;
-        correctMembers = correct;
-    }
-
-    void directoryLost() {
-        hasLostDirectory = true;
-    }
-
-    /// Any thread.
-    void moved(boolean now) {
-        hasMoved = now;
-    }
-
-    boolean avoidsLeading() {
-        return hasDiverged || hasLostDirectory || hasMoved;
+    private boolean avoidsLeading() {
+        return processor.conditions.any(Effects::leadsLast);
     }
 
     /// The active voter with the most up-to-date log, other than this member; 0 if there is none. See also [#nextInTurn].
@@ -74,7 +55,9 @@ final class Handover {
                 active.add(id);
             }
         });
-        List<Long> correct = active.stream().filter(id -> correctMembers.contains(id)).toList();
+        List<Long> correct = processor.conditions.first(Effects.DIVERGED::equals) instanceof MemberCondition.Diverged diverged
+                ? active.stream().filter(diverged.majority()::contains).toList()
+                : List.of();
         List<Long> candidates = correct.isEmpty() ? active : correct;
         return candidates.isEmpty() ? 0 : candidates.get(Math.floorMod(transferCount, candidates.size()));
     }

@@ -4,6 +4,7 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Limit;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.WriteResponse;
+import dev.raftd.condition.AlarmText;
 import dev.raftd.server.kv.OperationResult;
 import dev.raftd.server.kv.RangeResult;
 import dev.raftd.server.kv.WriteResult;
@@ -15,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Converts the result of a [dev.raftd.server.kv.KeyWrite] to the API's response.
 public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<CommandResult> {
-    static final String INDEX_FULL_NEXT = "delete keys and compact, or restart each member with a larger heap (RAFTD_JAVA_OPTS=-Xmx...), "
-            + "and a larger --index-limit if it is set";
     public static final Failure READ_ONLY = Failure.notApplied(ErrorCode.READ_ONLY_COPY,
             "this cluster is a read-only copy of another one");
 
@@ -76,7 +75,7 @@ public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<Command
                     "the revision does not exist yet; the store is at revision " + refused.revision());
             case STORE_FULL -> Failure.notApplied(ErrorCode.STORE_FULL, "the store has reached its quota");
             case INDEX_FULL -> Failure.notApplied(ErrorCode.STORE_FULL,
-                    "the index of the store has reached its limit in the heap of a member; " + INDEX_FULL_NEXT);
+                    "the index of the store has reached its limit in the heap of a member; " + AlarmText.INDEX_FULL_NEXT);
             case SPACE_ALARM -> Failure.notApplied(ErrorCode.STORE_FULL,
                     "the NOSPACE alarm is active; once there is space, clear it: raftctl alarm disarm");
             case PREFIX_QUOTA -> Failure.notApplied(ErrorCode.QUOTA_EXCEEDED, quotaDetail(refused.quota()));

@@ -57,6 +57,11 @@ final class LogWriter {
 
         /// The disk became full, or has free space again.
         void full(boolean full);
+
+        /// False ends all writing, and with it all votes and acknowledgements. Any thread.
+        default boolean mayWrite() {
+            return true;
+        }
     }
 
     /// The result of a turn (one call to [#runOnce]).
@@ -124,7 +129,6 @@ final class LogWriter {
     private boolean isSyncRequested;
     private volatile long writesStarted;
     private volatile boolean busy;
-    private volatile boolean isAbandoned;
     private volatile @Nullable Runnable syncDelay;
 
     /// @param pause blocks for the time between two steps of creating a spare segment
@@ -170,7 +174,7 @@ final class LogWriter {
 
     /// Wakes the log writer if there is work that [#enqueue] left waiting.
     void ticked() {
-        if (isAbandoned) {
+        if (!listener.mayWrite()) {
             // a failed write may have ended the thread
             queue.clear();
         }
@@ -210,15 +214,6 @@ final class LogWriter {
     /// @param done      called when the record is durable
     void enqueueMark(SnapshotMetadata metadata, long compactTo, Runnable done) {
         enqueueAndWake(new StorageWork.CompactionMark(metadata, compactTo, done));
-    }
-
-    /// Ends all writing, and with it all votes and acknowledgements, because the data directory is lost. Any thread.
-    void abandon() {
-        isAbandoned = true;
-    }
-
-    boolean isAbandoned() {
-        return isAbandoned;
     }
 
     /// Wakes up the log writer. Any thread.
@@ -261,7 +256,7 @@ final class LogWriter {
     /// Handles all queued work.
     TurnResult runOnce() {
         wakeUps.drainPermits();
-        if (isAbandoned) {
+        if (!listener.mayWrite()) {
             return TurnResult.IDLE;
         }
         rethrow(preparationFailure);
@@ -574,7 +569,7 @@ final class LogWriter {
 
     /// Flushes everything, including a commit index that no response depends on. Call it after a period without work.
     void idle() {
-        if (isAbandoned) {
+        if (!listener.mayWrite()) {
             return;
         }
         setBusy(true);

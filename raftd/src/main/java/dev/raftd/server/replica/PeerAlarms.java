@@ -1,10 +1,11 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.MemberIds;
-import dev.raftd.api.Alarm;
+import dev.raftd.condition.Conditions;
+import dev.raftd.condition.Effects;
+import dev.raftd.condition.MemberCondition;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
-import dev.raftd.server.inspect.Alarms;
 import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.storage.Verdicts;
 import java.util.Collection;
@@ -24,25 +25,21 @@ final class PeerAlarms {
     static final long TERM_JUMP_MAX = 1L << 40;
     static final long QUIET_MILLIS = 600_000;
 
-    private static final String TERM_JUMP = "term_jump";
-    static final String ENTRIES_MISSING = "entries_missing";
-    private static final String INVALID_MESSAGE = "invalid_message";
-
     /// @param tick when the alarm was last raised
-    private record PeerAlarm(Alarm alarm, long tick) {}
+    private record PeerAlarm(MemberCondition condition, long tick) {}
 
     private final long self;
     private final long quietTicks;
-    private final Alarms alarms;
+    private final Conditions conditions;
     private final Verdicts verdicts;
     private final Replica.ReplicaEnvironment environment;
     private final AtomicBoolean isLossStored = new AtomicBoolean();
-    /// The open alarms, by code and then by affected member.
-    private final Map<String, TreeMap<Long, PeerAlarm>> openAlarms = new TreeMap<>();
+    /// The open alarms, by kind and then by affected member.
+    private final Map<Effects, TreeMap<Long, PeerAlarm>> openAlarms = new TreeMap<>();
 
-    PeerAlarms(long self, long tickMillis, Alarms alarms, Verdicts verdicts, Replica.ReplicaEnvironment environment) {
+    PeerAlarms(long self, long tickMillis, Conditions conditions, Verdicts verdicts, Replica.ReplicaEnvironment environment) {
         this.self = self;
-        this.alarms = alarms;
+        this.conditions = conditions;
         quietTicks = Math.ceilDiv(QUIET_MILLIS, tickMillis);
         this.verdicts = verdicts;
         this.environment = environment;
@@ -59,10 +56,7 @@ final class PeerAlarms {
     }
 
     void termJump(Message m, long ownTerm, long tick) {
-        raise(m.from(), tick, new Alarm(TERM_JUMP,
-                "rejected a " + m.type() + " from " + MemberIds.member(m.from()) + ": its term " + m.term()
-                        + " is implausibly far ahead of this member's term " + ownTerm,
-                "stop " + MemberIds.member(m.from()) + ", check its disk and memory, and replace it"));
+        raise(m.from(), tick, new MemberCondition.TermJump(m.from(), m.type().toString(), m.term(), ownTerm));
     }
 
     /// The core rejected a message.
@@ -75,16 +69,13 @@ final class PeerAlarms {
                     + m.term() + " and has an acknowledgement for index " + m.commit() + " from " + MemberIds.member(self)
                     + ", whose log ends at " + lastIndex + "; durable entries were lost", tick);
         } else {
-            raise(m.from(), tick, new Alarm(INVALID_MESSAGE,
-                    MemberIds.member(m.from()) + " sent a " + m.type() + " that a correct member never sends: " + reason,
-                    "run the same version of raftd on all members; if it recurs, check the memory of " + MemberIds.member(m.from())));
+            raise(m.from(), tick, new MemberCondition.InvalidMessage(m.from(), m.type().toString(), reason));
         }
     }
 
     /// Only the current leader knows of the acknowledgement, so this member must remember the loss.
     private void entriesMissing(String detail, long tick) {
-        raise(self, tick,
-                new Alarm(ENTRIES_MISSING, detail, "stop " + MemberIds.member(self) + " and replace it: raftctl members replace"));
+        raise(self, tick, new MemberCondition.EntriesMissing(detail));
         if (isLossStored.compareAndSet(false, true)) {
             environment.background().execute(() -> storeLoss(detail));
         }
@@ -102,31 +93,31 @@ final class PeerAlarms {
         }
     }
 
-    private synchronized void raise(long member, long tick, Alarm alarm) {
-        openAlarms.computeIfAbsent(alarm.code(), code -> new TreeMap<>()).put(member, new PeerAlarm(alarm, tick));
-        alarms.raise(alarm);
+    private synchronized void raise(long member, long tick, MemberCondition condition) {
+        openAlarms.computeIfAbsent(Effects.of(condition), _ -> new TreeMap<>()).put(member, new PeerAlarm(condition, tick));
+        conditions.raise(condition);
     }
 
     /// Clears outdated alarms.
     ///
     /// @param active whether a member was heard from recently
     synchronized void ticked(long tick, LongPredicate removed, LongPredicate active) {
-        openAlarms.forEach((code, members) -> {
+        openAlarms.forEach((kind, members) -> {
             boolean anyRemoved = members.entrySet().removeIf(e -> removed.test(e.getKey())
                     || e.getKey() != self && tick - e.getValue().tick >= quietTicks && active.test(e.getKey()));
             if (anyRemoved) {
-                update(code, members.values());
+                update(kind, members.values());
             }
         });
         openAlarms.values().removeIf(TreeMap::isEmpty);
     }
 
-    /// Clears the alarm with this code, or makes it name one of the remaining members.
-    private void update(String code, Collection<PeerAlarm> remaining) {
+    /// Clears the alarm of this kind, or makes it name one of the remaining members.
+    private void update(Effects kind, Collection<PeerAlarm> remaining) {
         if (remaining.isEmpty()) {
-            alarms.clear(code);
+            conditions.clear(kind);
         } else {
-            alarms.raise(remaining.iterator().next().alarm);
+            conditions.raise(remaining.iterator().next().condition);
         }
     }
 }

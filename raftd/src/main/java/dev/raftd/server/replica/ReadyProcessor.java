@@ -6,6 +6,9 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.Limit;
 import dev.raftd.api.StatusResponse.WatchStatus;
+import dev.raftd.condition.Conditions;
+import dev.raftd.condition.Effects;
+import dev.raftd.condition.MemberCondition;
 import dev.raftd.node.Event;
 import dev.raftd.node.ReadyHandler;
 import dev.raftd.raft.BasicStatus;
@@ -47,8 +50,8 @@ import dev.raftd.server.statecheck.HashRing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -97,10 +100,8 @@ final class ReadyProcessor implements ReadyHandler {
     final InjectedFaults faults;
     private final RemovalShutdown removalShutdown;
     private final Map<Long, String> bootstrapPeerUrls;
-    private boolean diskFull;
+    final Conditions conditions;
     private final List<CommitClock> commitClocks;
-    /// The error with which all requests are rejected; null while this member serves them.
-    private @Nullable ErrorCode closed;
 
     private volatile MemberView view;
     private volatile long tick;
@@ -111,6 +112,7 @@ final class ReadyProcessor implements ReadyHandler {
         self = config.self().id();
         raft = parts.raft;
         storage = parts.storage;
+        conditions = parts.instruments.conditions();
         counters = parts.instruments.counters();
         journeys = parts.instruments.journeys();
         proposals = new Proposals(self, config.incarnation(), counters, journeys);
@@ -136,12 +138,9 @@ final class ReadyProcessor implements ReadyHandler {
         this.bootstrapPeerUrls = bootstrapPeerUrls;
         // not through the applier, whose listeners may not be complete yet
         StoreState published = store.publish();
-        view = new MemberView(published, applier::view, conf, 0, raft.basicStatus().term(), StateType.FOLLOWER, published.wasRemoved(self),
-                Map.of());
-        if (view.removed()) {
-            closed = ErrorCode.MEMBER_REMOVED;
-            removalShutdown.removed(0);
-            logRemoval();
+        view = new MemberView(published, applier::view, conf, 0, raft.basicStatus().term(), StateType.FOLLOWER, Map.of());
+        if (published.wasRemoved(self)) {
+            removed();
         }
     }
 
@@ -202,17 +201,15 @@ final class ReadyProcessor implements ReadyHandler {
     // requests, on the loop
 
     void write(byte[] data, Reply<CommandResult> reply, long receivedNanos) {
-        if (closed == null) {
+        if (admits(reply)) {
             faults.holdClock(false);
             proposals.add(data, reply, deadline(), receivedNanos);
-        } else {
-            reply.failed(Failure.notApplied(closed, view.closedDetail(closed)));
         }
     }
 
     /// Like [#write], for a command that needs a [FormatLevel].
     void writeAtLevel(int level, byte[] data, Reply<CommandResult> reply, long receivedNanos) {
-        if (closed != null || level <= Math.max(view.store().level(), FormatLevel.BASE)) {
+        if (!isOpen() || level <= Math.max(view.store().level(), FormatLevel.BASE)) {
             write(data, reply, receivedNanos);
         } else if (level <= FormatLevel.AUTOMATIC_MAX) {
             upgrades.add(level, () -> write(data, reply, receivedNanos), reply, deadline());
@@ -223,23 +220,36 @@ final class ReadyProcessor implements ReadyHandler {
 
     @Nullable
     Failure levelObstacle(int level) {
-        return closed == null ? upkeep.levelObstacle(level) : Failure.notApplied(closed, view.closedDetail(closed));
+        return isOpen() ? upkeep.levelObstacle(level) : refusal();
     }
 
     void backup(Reply<Backup> reply) {
-        if (closed == null || closed == ErrorCode.DIRECTORY_LOST) {
+        if (servesBackups() || admits(reply)) {
             storage.backups.add(reply, view, applier.term(), tick);
-        } else {
-            reply.failed(Failure.notApplied(closed, view.closedDetail(closed)));
         }
     }
 
     void read(Reply<StoreView> reply) {
-        if (closed == null) {
+        if (admits(reply)) {
             reads.add(reply, deadline());
-        } else {
-            reply.failed(Failure.notApplied(closed, view.closedDetail(closed)));
         }
+    }
+
+    private boolean admits(Reply<?> reply) {
+        Failure refusal = refusal();
+        if (refusal != null) {
+            reply.failed(refusal);
+        }
+        return refusal == null;
+    }
+
+    /// Why even the requests that have reached the loop fail; null while this member serves them.
+    private @Nullable Failure refusal() {
+        return ClientRequests.refusal(conditions.first(effects -> effects.refuses() && effects.service != Effects.Service.ADMITTED));
+    }
+
+    private boolean servesBackups() {
+        return !conditions.any(effects -> effects.service.compareTo(Effects.Service.NOTHING) >= 0);
     }
 
     PendingChanges changes() {
@@ -273,73 +283,51 @@ final class ReadyProcessor implements ReadyHandler {
 
     /// Whether this member serves requests.
     boolean isOpen() {
-        return closed == null;
+        return refusal() == null;
     }
 
     long deadline() {
         return tick + config.limits().requestTimeoutTicks();
     }
 
-    /// Called when the disk becomes full or has space again. If it is full, another member should lead, and a snapshot allows old segments
-    /// to be deleted.
+    /// Called when the disk becomes full or has space again. If it is full, a snapshot allows old segments to be deleted.
     void diskFull(boolean now) {
-        diskFull = now;
         if (now) {
-            handover.transferLeadership();
             storage.compactor.makeRoom(view, applier.term());
         } else {
             storage.compactor.roomMade();
         }
     }
 
-    /// Fails all pending and future requests.
-    void close(ErrorCode code) {
-        closed = code;
-        String detail = view.closedDetail(code);
-        proposals.failAll(code, detail);
-        upgrades.failAll(code, detail);
-        requestedUpgrades.failAll(code, detail);
-        reads.failAll(code, detail);
-        changes.failAll(code, detail);
-        transfers.failAll(code, detail);
-        if (code != ErrorCode.DIRECTORY_LOST) {
-            storage.backups.failAll(code, detail);
+    /// Called after a condition has begun. The pending requests get the error that new ones get.
+    void conditionRaised(Effects effects) {
+        if (effects.handsOver()) {
+            handover.transferLeadership();
         }
-    }
-
-    /// Called when this member's store differs from the majority's. From now on it serves no requests and sends no snapshots.
-    void stateDiffers(SortedSet<Long> correct) {
-        handover.stateDiffers(correct);
-        storage.log.withhold();
-        handover.transferLeadership();
-        if (closed == null) {
-            close(ErrorCode.STATE_DIFFERS);
+        Failure refusal = refusal();
+        if (refusal == null) {
+            return;
         }
-    }
-
-    /// Called after the log writer was abandoned.
-    void directoryLost() {
-        storage.backups.rescue(Long.parseUnsignedLong(config.self().clusterId(), 16));
-        storage.log.withhold();
-        handover.directoryLost();
-        handover.transferLeadership();
-        if (closed == null) {
-            close(ErrorCode.DIRECTORY_LOST);
+        List<BiConsumer<ErrorCode, String>> queues = List.of(proposals::failAll, upgrades::failAll, requestedUpgrades::failAll,
+                reads::failAll,
+                changes::failAll, transfers::failAll);
+        queues.forEach(failAll -> failAll.accept(refusal.code(), refusal.detail()));
+        if (!servesBackups()) {
+            storage.backups.failAll(refusal.code(), refusal.detail());
         }
     }
 
     /// A member without its directory exchanges messages only to hand over the leadership. Any thread.
     boolean isWithdrawn() {
-        return storage.writer.isAbandoned() && !view.leads();
+        return conditions.any(Effects::isWithdrawn) && !view.leads();
     }
 
     /// Called when this member was removed from the cluster.
     void removed() {
-        if (!view.removed()) {
+        if (!conditions.has(Effects.REMOVED)) {
             removalShutdown.removed(tick);
-            view = view.asRemoved();
+            conditions.raise(new MemberCondition.Removed(view.clientUrls()));
             logRemoval();
-            close(ErrorCode.MEMBER_REMOVED);
         }
     }
 
@@ -355,19 +343,19 @@ final class ReadyProcessor implements ReadyHandler {
     public void ticked() {
         long now = tick + 1;
         tick = now;
-        Invariant.check(closed != null || !(view.removed() || view.store().wasRemoved(self)), "a removed member serves requests");
+        Invariant.check(!isOpen() || !view.store().wasRemoved(self), "a removed member serves requests");
         proposals.ticked(now, view.leader());
         upgrades.ticked(now, _ -> PendingUpgrades.authObstacle(view.store().level()));
         requestedUpgrades.ticked(now, this::levelObstacle);
         reads.ticked(now, view.leader());
-        if (diskFull) {
+        if (conditions.has(Effects.DISK_FULL)) {
             reads.cannotCatchUp(Failure.notApplied(ErrorCode.NO_SPACE,
                     "the disk of " + MemberIds.member(self) + " is full, so it cannot store the entries that the read depends on"));
         }
         changes.ticked(now);
         transfers.ticked(now);
         storage.backups.ticked(view, applier.term(), now);
-        if (!storage.writer.isAbandoned()) {
+        if (!conditions.any(Effects::isWithdrawn)) {
             storage.compactor.ticked(config.timing().tickMillis(), view, applier.term());
             storage.compactor.maybeWriteIndex(storage.index, view, applier.term());
         }
@@ -375,7 +363,7 @@ final class ReadyProcessor implements ReadyHandler {
         storage.writer.ticked();
         checkDisk();
         handover.avoidLeading();
-        if (!storage.writer.isAbandoned()) {
+        if (!conditions.any(Effects::isWithdrawn)) {
             storage.maintenance.ticked(config.timing().tickMillis());
         }
         parts.inbox.ticked(now, view.store()::wasRemoved);
@@ -384,7 +372,7 @@ final class ReadyProcessor implements ReadyHandler {
         leaseKeeper.expire();
         upkeep.ticked(now);
         promotions.ticked(now, reasons -> view = view.withWaitReasons(reasons));
-        if (view.removed() && removalShutdown.isDue(view.conf(), view.store().wasRemoved(self), now)) {
+        if (conditions.has(Effects.REMOVED) && removalShutdown.isDue(view.conf(), view.store().wasRemoved(self), now)) {
             parts.removed.run();
         }
         if (storage.log.takeSnapshotRequest()) {
@@ -400,7 +388,9 @@ final class ReadyProcessor implements ReadyHandler {
 
     private void checkDisk() {
         long ticks = disk.ticked();
-        boolean due = ticks > 0 ? ticks % config.timing().electionTicks() == 0 : diskFull && tick % config.timing().electionTicks() == 0;
+        boolean due = ticks > 0
+                ? ticks % config.timing().electionTicks() == 0
+                : conditions.has(Effects.DISK_FULL) && tick % config.timing().electionTicks() == 0;
         if (due) {
             handover.transferLeadership();
         }
@@ -417,7 +407,7 @@ final class ReadyProcessor implements ReadyHandler {
 
     /// A leader does not know its predecessors' unfinished changes before it has applied an entry of its own term.
     boolean leadsWithCurrentMembers() {
-        return view.leads() && closed == null && applier.term() == view.term();
+        return view.leads() && isOpen() && applier.term() == view.term();
     }
 
     void propose(Command command, Reply<CommandResult> reply) {

@@ -1,9 +1,10 @@
 package dev.raftd.server.replica;
 
-import dev.raftd.api.Alarm;
-import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.MembersResponse;
+import dev.raftd.condition.Conditions;
+import dev.raftd.condition.Effects;
+import dev.raftd.condition.MemberCondition;
 import dev.raftd.node.Event;
 import dev.raftd.node.Node;
 import dev.raftd.node.NodeConfig;
@@ -41,9 +42,7 @@ import dev.raftd.server.statecheck.HashRing;
 import dev.raftd.server.statecheck.LocalState;
 import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.SegmentedLog;
-import java.util.Collections;
 import java.util.List;
-import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
@@ -94,6 +93,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     private final LongSupplier nanoTime;
     private final Instruments instruments;
     private final Counters counters;
+    private final Conditions conditions;
     private final JourneyRecorder journeys;
     private final HashRing hashes;
     private final Inspector inspector;
@@ -116,9 +116,6 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     final FatalHandler fatal;
     /// When a leader's heartbeat last arrived after this member had lost its directory.
     volatile long ignoredLeaderTick;
-    /// Whether members of an earlier cluster with the same id know this one with other data.
-    private volatile boolean isSecondCluster;
-    private volatile boolean diskFull;
     /// Completed once there are no pending requests.
     private volatile @Nullable CompletableFuture<Void> allAnswered;
     private volatile @Nullable Thread loop;
@@ -142,6 +139,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         CoreFactory core = new CoreFactory(config, nanoTime);
         instruments = core.instruments(environment.recording, log.initialState().hardState().commit());
         counters = instruments.counters();
+        conditions = instruments.conditions();
         journeys = instruments.journeys();
         limiter = new RequestLimiter(config.limits(), counters);
         spare = environment.budgets == null ? new SpareStore(Long.MAX_VALUE) : environment.budgets.spareStore();
@@ -154,10 +152,9 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         StartingStore start = StartingStore.load(stored, files, values, preloaded);
         KvStore store = start.store();
         hashes = new HashRing(store.appliedIndex(), store.hash());
-        PeerAlarms peerAlarms = new PeerAlarms(self, config.timing().tickMillis(), instruments.alarms(), stored.verdicts(), environment);
+        PeerAlarms peerAlarms = new PeerAlarms(self, config.timing().tickMillis(), conditions, stored.verdicts(), environment);
         inbox = new Inbox(self, config.timing().electionTicks(), counters, peerAlarms, journeys);
-        comparison = new StateComparison(config.self(), this::view, hashes, instruments.alarms(), stored.verdicts(), this::stateDiffers);
-        gate = new SnapshotGate(log, start.conf());
+        gate = new SnapshotGate(log, start.conf(), conditions);
         raft = core.rawNode(instruments.recorder(), gate, store.appliedIndex(), bootstrap.founders());
         committedAtStartup = raft.basicStatus().commit();
         transport = new CountingTransport(environment.transport.apply(this), instruments.traffic());
@@ -169,11 +166,13 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         compactor.start(self, start.logBytes(), gate::firstIndex);
         IndexWriter index = new IndexWriter(stored.snapshots(), config.history().values(), background, fatal::halt, start);
         maintenance = new DiskMaintenance(stored, background, fatal, config.timing().clock());
-        Backups backups = new Backups(files, compactor, background, config.limits().requestTimeoutTicks());
+        Backups backups = new Backups(files, compactor, background, config.limits().requestTimeoutTicks(),
+                Long.parseUnsignedLong(config.self().clusterId(), 16), conditions);
         ReadyProcessor.ReplicaParts parts = new ReadyProcessor.ReplicaParts(config, raft,
                 new ReadyProcessor.DiskParts(gate, writer, compactor, index, backups, maintenance), transport, inbox, instruments, fatal,
                 environment.removed, listeners);
         processor = new ReadyProcessor(parts, store, hashes, start.conf(), bootstrap.peerUrls());
+        comparison = new StateComparison(config.self(), this::view, hashes, conditions, stored.verdicts());
         requests = new ClientRequests(this, limiter, files, environment);
         repairs = new RepairRequests(config, processor, inbox);
         monitor = new LeaderMonitor(parts, processor, this::runOnLoop, this::isFitToLead);
@@ -184,10 +183,11 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
                         config.limits().flow().uncommittedBytes(),
                         config.limits().flow().inflightMessages()),
                 this, instruments, log, background, nanoTime, config.timing().clock(), listeners.reports());
-        if (comparison.isWrong()) {
-            processor.stateDiffers(Collections.emptySortedSet());
-            comparison.keepVerdict();
-        }
+        conditions.listen((effects, _, isActive) -> {
+            if (isActive && (effects.refuses() || effects.handsOver())) {
+                runOnLoop(() -> processor.conditionRaised(effects));
+            }
+        });
         // the transport may call this replica from now on
         processor.updatePeers();
     }
@@ -226,20 +226,22 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
 
         @Override
         public void full(boolean now) {
-            diskFull = now;
             if (now) {
-                instruments.alarms()
-                        .raise(new Alarm("no_space", "the disk is full, so this member rejects writes and transfers its leadership",
-                                "free space on the file system of the data directory"));
+                conditions.raise(new MemberCondition.DiskFull());
             } else {
-                instruments.alarms().clear("no_space");
+                conditions.clear(Effects.DISK_FULL);
             }
             runOnLoop(() -> processor.diskFull(now));
+        }
+
+        @Override
+        public boolean mayWrite() {
+            return !conditions.any(Effects::isWithdrawn);
         }
     }
 
     private boolean isFitToLead() {
-        return recovered.isDone() && processor.isOpen() && !diskFull && !processor.handover().avoidsLeading();
+        return recovered.isDone() && processor.isOpen() && !conditions.any(Effects::handsOver);
     }
 
     void runOnLoop(Runnable action) {
@@ -249,11 +251,6 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     /// Changes the faults of `raftctl dev`, on the raft loop. No request may lead here.
     public void inject(Consumer<InjectedFaults> change) {
         runOnLoop(() -> change.accept(processor.faults));
-    }
-
-    private void stateDiffers(SortedSet<Long> correct) {
-        runOnLoop(() -> processor.stateDiffers(correct));
-        listeners.stateDiffers().run();
     }
 
     // the raft loop
@@ -375,7 +372,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
 
     /// Rejects requests from now on.
     void refuseRequests() {
-        requests.close();
+        conditions.raise(new MemberCondition.Stopping(true));
     }
 
     /// Completes once there are no pending requests. Call [#refuseRequests] first.
@@ -389,10 +386,8 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     /// Fails all pending requests.
     CompletableFuture<Void> failRequests() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        runOnLoop(() -> {
-            processor.close(ErrorCode.SHUTTING_DOWN);
-            done.complete(null);
-        });
+        conditions.raise(new MemberCondition.Stopping(false));
+        runOnLoop(() -> done.complete(null));
         return done;
     }
 
@@ -457,11 +452,6 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         runOnLoop(() -> processor.removalConfirmedBy(reportedBy));
     }
 
-    /// Whether a message claimed that this member has lost entries that it acknowledged.
-    public boolean mayHaveLostEntries() {
-        return instruments.alarms().list().stream().anyMatch(alarm -> alarm.code().equals(PeerAlarms.ENTRIES_MISSING));
-    }
-
     /// Reports the last committed entry that a member has acknowledged, or 0 if this member does not lead. May reply on the raft loop.
     public void acknowledgedIndex(long member, LongConsumer reply) {
         if (!processor.view().leads() || !onLoop(raft -> reply.accept(RepairRequests.acknowledgedIndex(raft, member)))) {
@@ -493,21 +483,8 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         return requests;
     }
 
-    boolean isDiskFull() {
-        return diskFull;
-    }
-
-    /// Whether this member's store differs from that of the majority.
-    boolean isWrong() {
-        return comparison.isWrong() || isSecondCluster;
-    }
-
-    /// Stops serving clients, because this member has founded its cluster a second time.
-    void foundedTwice() {
-        if (!isSecondCluster) {
-            isSecondCluster = true;
-            stateDiffers(Collections.emptySortedSet());
-        }
+    public Conditions conditions() {
+        return conditions;
     }
 
     /// The members in this member's store.
@@ -588,7 +565,8 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         return new Observation(processor.view(), reason == null ? null : reason.code(), comparison.agreedIndex(),
                 new Observation.ClientsView(limiter.writesWaiting(), limiter.readsWaiting(), processor.watches()), loop,
                 instruments.stalls().evidence(instruments.loop(), now),
-                new Observation.DiskView(maintenance.status(diskFull), log.stats(), writer.queued(), processor.stalledMillis(),
+                new Observation.DiskView(maintenance.status(conditions.has(Effects.DISK_FULL)), log.stats(), writer.queued(),
+                        processor.stalledMillis(),
                         new Observation.SpaceView(maintenance.fileBytes(), config.history().values().indexBytesMax(),
                                 values.cache().bytes())),
                 new Observation.PeersView(inbox.heard(processor.tick(), config.timing().tickMillis()), transport.links(),

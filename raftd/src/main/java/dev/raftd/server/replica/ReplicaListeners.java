@@ -15,10 +15,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param compacting   receives a view of the store, which it must close, and the revision at which it is about to be compacted
 /// @param levelRaised  receives a format level above the base level, at the first tick and whenever it has risen
-/// @param stateDiffers runs when a comparison has found this member's store wrong
 /// @param forwarding   null if the member is never a copy
 public record ReplicaListeners(StoreListener store, List<CommitListener> commits, Supplier<AuthListener> auth,
-        ObjLongConsumer<StoreView> compacting, IntConsumer levelRaised, Runnable stateDiffers, @Nullable Forwarding forwarding,
+        ObjLongConsumer<StoreView> compacting, IntConsumer levelRaised, @Nullable Forwarding forwarding,
         Inspector.Reports reports) {
     public static final ReplicaListeners NONE = new ReplicaListeners(StoreListener.NONE, List.of(), null);
 
@@ -27,6 +26,6 @@ public record ReplicaListeners(StoreListener store, List<CommitListener> commits
 
     /// For a member without ports.
     public ReplicaListeners(StoreListener store, List<CommitListener> commits, @Nullable Forwarding forwarding) {
-        this(store, commits, () -> AuthListener.NONE, (before, _) -> before.close(), _ -> {}, () -> {}, forwarding, Inspector.Reports.NONE);
+        this(store, commits, () -> AuthListener.NONE, (before, _) -> before.close(), _ -> {}, forwarding, Inspector.Reports.NONE);
     }
 }

@@ -1,5 +1,6 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.condition.Effects;
 import dev.raftd.server.storage.SegmentedLog;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -89,7 +90,7 @@ public final class ReplicaThreads implements AutoCloseable {
             writer.idle();
         }
         replica.values.close();
-        if (!writer.isAbandoned()) {
+        if (!replica.conditions().any(Effects::isWithdrawn)) {
             log.close();
         }
     }

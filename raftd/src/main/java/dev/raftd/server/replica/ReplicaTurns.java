@@ -1,6 +1,7 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.api.Evidence;
+import dev.raftd.condition.Effects;
 import dev.raftd.raft.BasicStatus;
 import dev.raftd.raft.LogState;
 import dev.raftd.raft.RawNode;
@@ -141,6 +142,6 @@ public final class ReplicaTurns {
 
     /// Whether this member was removed from the cluster.
     public boolean isRemoved() {
-        return replica.view().removed();
+        return replica.conditions().has(Effects.REMOVED);
     }
 }

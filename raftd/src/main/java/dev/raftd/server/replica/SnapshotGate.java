@@ -1,5 +1,7 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.condition.Conditions;
+import dev.raftd.condition.Effects;
 import dev.raftd.raft.Storage;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.raftpb.Entry;
@@ -15,25 +17,21 @@ import org.jspecify.annotations.Nullable;
 /// Confined to the raft loop.
 final class SnapshotGate implements Storage {
     private final Storage log;
+    private final Conditions conditions;
     private ConfState conf;
     private boolean snapshotRequested;
-    private boolean withheld;
     private long readBytes;
 
     /// @param conf the configuration of the store with which the member starts
-    SnapshotGate(Storage log, ConfState conf) {
+    SnapshotGate(Storage log, ConfState conf, Conditions conditions) {
         this.log = log;
+        this.conditions = conditions;
         this.conf = conf;
     }
 
     /// Sets the current configuration.
     void configured(ConfState now) {
         conf = now;
-    }
-
-    /// Stops offering snapshots, because this member's store differs from the majority's.
-    void withhold() {
-        withheld = true;
     }
 
     /// Whether the core requested a snapshot that is not available; returns true once per request.
@@ -45,7 +43,7 @@ final class SnapshotGate implements Storage {
 
     @Override
     public @Nullable Snapshot snapshot() {
-        if (withheld) {
+        if (conditions.any(Effects::withholdsData)) {
             return null;
         }
         Snapshot newest = log.snapshot();

@@ -1,20 +1,20 @@
 package dev.raftd.server.replica;
 
-import dev.raftd.MemberIds;
-import dev.raftd.api.Alarm;
 import dev.raftd.api.StatusResponse;
-import dev.raftd.server.inspect.Alarms;
+import dev.raftd.condition.Conditions;
+import dev.raftd.condition.Effects;
+import dev.raftd.condition.MemberCondition.Diverged;
+import dev.raftd.condition.MemberCondition.Replacement;
+import dev.raftd.condition.MemberCondition.StoresDiffer;
 import dev.raftd.server.kv.MemberInfo;
 import dev.raftd.server.membership.MemberView;
-import dev.raftd.server.recovery.PrintedCommand;
 import dev.raftd.server.statecheck.HashRing;
 import dev.raftd.server.statecheck.LocalState;
 import dev.raftd.server.statecheck.StateDifference;
 import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.storage.Verdicts;
-import java.util.SortedSet;
+import java.util.List;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,26 +27,24 @@ final class StateComparison implements LocalState {
     private final StatusResponse.MemberIdentity self;
     private final Supplier<MemberView> view;
     private final HashRing hashes;
-    private final Alarms alarms;
-    private final Consumer<SortedSet<Long>> onWrong;
+    private final Conditions conditions;
     private final Verdicts verdicts;
-    /// How this member's store differs from the majority's; null unless it does.
-    private volatile @Nullable String verdict;
     private volatile boolean isStored;
     private volatile boolean hasLoggedFailure;
     private volatile long agreedIndex;
 
-    /// @param onWrong called with the members of the majority if this member's store has diverged; may be called repeatedly
-    StateComparison(StatusResponse.MemberIdentity self, Supplier<MemberView> view, HashRing hashes, Alarms alarms, Verdicts verdicts,
-            Consumer<SortedSet<Long>> onWrong) {
+    StateComparison(StatusResponse.MemberIdentity self, Supplier<MemberView> view, HashRing hashes, Conditions conditions,
+            Verdicts verdicts) {
         this.self = self;
         this.view = view;
         this.hashes = hashes;
-        this.alarms = alarms;
-        this.onWrong = onWrong;
+        this.conditions = conditions;
         this.verdicts = verdicts;
-        verdict = verdicts.read(Verdicts.Kind.STATE_DIFFERS);
-        isStored = verdict != null;
+        String finding = verdicts.read(Verdicts.Kind.STATE_DIFFERS);
+        if (finding != null) {
+            isStored = true;
+            conditions.raise(new Diverged(finding, List.of(), replacement(self.id())));
+        }
     }
 
     @Override
@@ -65,37 +63,35 @@ final class StateComparison implements LocalState {
 
     @Override
     public boolean isWrong() {
-        return verdict != null;
+        return conditions.has(Effects.DIVERGED);
     }
 
     @Override
     public void storesAgree(long index) {
         agreedIndex = index;
-        alarms.clear(StateDifference.CODE);
+        conditions.clear(Effects.STORES_DIFFER);
     }
 
     @Override
     public void storesDiffer(StateDifference difference) {
-        Alarm alarm = difference.alarm(this::stepsToReplace);
         if (difference.isWrong(self.id())) {
-            verdict = alarm.detail();
-            onWrong.accept(difference.majority());
+            conditions.raise(new Diverged(difference.sentence(), List.copyOf(difference.majority()), replacement(self.id())));
             keepVerdict();
         } else {
-            alarms.raise(alarm);
+            List<Long> minority = List.copyOf(difference.minority());
+            conditions
+                    .raise(new StoresDiffer(difference.sentence(), minority, minority.isEmpty() ? null : replacement(minority.getFirst())));
         }
     }
 
     /// If this member's store is wrong, stores that verdict unless it is stored, and updates the alarm. Blocks only to store it.
     void keepVerdict() {
-        String detail = verdict;
-        if (detail == null) {
-            return;
+        if (conditions.first(Effects.DIVERGED::equals) instanceof Diverged verdict) {
+            if (!isStored) {
+                store(verdict.finding());
+            }
+            conditions.raise(new Diverged(verdict.finding(), verdict.majority(), replacement(self.id())));
         }
-        if (!isStored) {
-            store(detail);
-        }
-        alarms.raise(new Alarm(StateDifference.CODE, detail, stepsToReplace(self.id())));
     }
 
     /// A failure does not halt the member, because the next process would serve the wrong store.
@@ -115,19 +111,17 @@ final class StateComparison implements LocalState {
         return isStored;
     }
 
-    private String stepsToReplace(long id) {
+    private @Nullable Replacement replacement(long id) {
         MemberView now = view.get();
         MemberInfo member = now.store().members().get(id);
         if (member == null) {
-            return "run 'raftctl why'";
+            return null;
         }
         long newId = 1;
         while (now.isMember(newId) || now.store().wasRemoved(newId)) {
             newId++;
         }
-        String command = PrintedCommand.join("raftctl", "members", "replace", Long.toUnsignedString(id), newId + "=" + member.peerUrl());
-        return "stop " + MemberIds.member(id) + ", run '" + command + "', and start the new member with the printed command and an empty "
-                + "data directory; a member with --self-repair replaces itself";
+        return new Replacement(id, newId, member.peerUrl());
     }
 
     /// The last index at which the stores of all reachable members were equal.

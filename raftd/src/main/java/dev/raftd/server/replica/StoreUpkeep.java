@@ -1,8 +1,12 @@
 package dev.raftd.server.replica;
 
-import dev.raftd.api.Alarm;
 import dev.raftd.api.EarlyCompaction;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.condition.Conditions;
+import dev.raftd.condition.Effects;
+import dev.raftd.condition.MemberCondition;
+import dev.raftd.condition.MemberCondition.StoreFull;
+import dev.raftd.condition.MemberCondition.StoreFull.Reason;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.MemberInfo;
@@ -21,14 +25,6 @@ final class StoreUpkeep {
     /// Number of old versions that a compaction drops per tick. It drops the old versions of a key together, so it may exceed this.
     private static final int COMPACTED_PER_TICK = 1_000;
 
-    private static final String STORE_FULL = "store_full";
-    private static final String CORRUPT = ErrorCode.CORRUPT_ALARM.toString();
-    private static final Alarm FENCED = new Alarm(CORRUPT, "a switch to a copy has fenced this cluster, so it refuses all writes",
-            "leave the alarm active, and run 'raftctl follow status' against the copy; if it has switched, move the clients there, and "
-                    + "stop this cluster; otherwise see 'raftctl why --explain source_fenced'");
-    private static final Alarm RAISED_BY_CLIENT = new Alarm(CORRUPT,
-            "a client has raised the CORRUPT alarm, so the cluster refuses all writes",
-            "compare the members with 'etcdctl endpoint hashkv --cluster', then run 'raftctl alarm disarm'");
     /// A member announces the limit on its index once the index has reached this fraction of it, so that a small store needs no entry for it.
     private static final int ANNOUNCED_INDEX_DIVISOR = 16;
 
@@ -84,36 +80,29 @@ final class StoreUpkeep {
         if (store.appliedIndex() < startCommit) {
             return;
         }
+        Conditions conditions = parts.instruments().conditions();
         if (store.corruptAlarm()) {
-            parts.instruments().alarms().raise(corruptAlarm(store));
+            conditions.raise(new MemberCondition.Fenced(isFencedByCopy(store)));
         } else {
-            parts.instruments().alarms().clear(CORRUPT);
+            conditions.clear(Effects.FENCED);
         }
-        if (store.spaceAlarm() && store.corruptAlarm()) {
-            parts.instruments().alarms().raise(new Alarm(STORE_FULL, "the NOSPACE alarm is active, so puts are rejected",
-                    "resolve " + CORRUPT + " first, because disarming clears both alarms at once"));
-        } else if (store.spaceAlarm()) {
-            boolean hasSpace = 2 * store.countedBytes() < store.quotaBytes();
-            parts.instruments().alarms().raise(new Alarm(STORE_FULL, "the NOSPACE alarm is active, so puts are rejected",
-                    (hasSpace ? "less than half of the quota is used, so" : "delete keys and compact, or raise the quota; then")
-                            + " clear the alarm: raftctl alarm disarm"));
+        if (store.spaceAlarm()) {
+            Reason reason = 2 * store.countedBytes() < store.quotaBytes() ? Reason.ALARM_WITH_ROOM : Reason.ALARM;
+            conditions
+                    .raise(new StoreFull(store.corruptAlarm() ? Reason.ALARM_AND_FENCE : reason, store.countedBytes(), store.quotaBytes()));
         } else if (store.isIndexFull(indexBytesMax(store))) {
-            parts.instruments().alarms().raise(new Alarm(STORE_FULL, "the index of the store has " + store.countedIndexBytes()
-                    + " bytes, which is too close to its limit in the heap of " + indexBytesMax(store) + ", so puts are rejected",
-                    KeyWriteReply.INDEX_FULL_NEXT));
+            conditions.raise(new StoreFull(Reason.INDEX, store.countedIndexBytes(), indexBytesMax(store)));
         } else if (!config.history().raisesAlarm(store) && store.isAtQuota()) {
-            parts.instruments().alarms().raise(new Alarm(STORE_FULL, "the store has reached its quota of " + store.quotaBytes()
-                    + " bytes, so puts are rejected", "delete keys, or raise --quota on all members; a disk needs six times that space"));
+            conditions.raise(new StoreFull(Reason.QUOTA, store.countedBytes(), store.quotaBytes()));
         } else {
-            parts.instruments().alarms().clear(STORE_FULL);
+            conditions.clear(Effects.STORE_FULL);
         }
     }
 
-    private Alarm corruptAlarm(StoreState store) {
+    private boolean isFencedByCopy(StoreState store) {
         try (StoreView view = processor.view().reader().get()) {
-            boolean isFence = view.alarms().stream().anyMatch(alarm -> alarm.cause() == StoreAlarm.AlarmCause.CORRUPT
+            return view.alarms().stream().anyMatch(alarm -> alarm.cause() == StoreAlarm.AlarmCause.CORRUPT
                     && StoreAlarm.isFence(alarm.member(), id -> store.members().containsKey(id) || store.wasRemoved(id)));
-            return isFence ? FENCED : RAISED_BY_CLIENT;
         }
     }
 

@@ -105,7 +105,7 @@ final class RepairMember implements Transport {
         commits = new CommitHistory(recovered.log()::firstIndex);
         ReplicaListeners listeners = new ReplicaListeners(StoreListener.NONE,
                 world.backup == null ? List.of() : List.of(ArchivedReplica.recording(commits)),
-                () -> AuthListener.NONE, (before, _) -> before.close(), _ -> {}, () -> {},
+                () -> AuthListener.NONE, (before, _) -> before.close(), _ -> {},
                 new ReplicaListeners.Forwarding(() -> driver().forwarder(), this::forward),
                 new Inspector.Reports(() -> backup == null ? null : backup.archiver().status(), () -> null, Inspector.Reports.NONE.tls()));
         replica = new Replica(config, recovered, bootstrap,
@@ -192,7 +192,7 @@ final class RepairMember implements Transport {
     }
 
     boolean hasAlarm(CauseCode code) {
-        return replica.instruments().alarms().list().stream().anyMatch(alarm -> alarm.code().equals(code.toString()));
+        return replica.conditions().alarms().stream().anyMatch(alarm -> alarm.code().equals(code.toString()));
     }
 
     private void stopAfterRemoval(DataDir dir) {

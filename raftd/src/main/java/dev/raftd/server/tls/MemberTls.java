@@ -1,9 +1,9 @@
 package dev.raftd.server.tls;
 
-import dev.raftd.MemberIds;
-import dev.raftd.api.Alarm;
 import dev.raftd.api.TlsEvidence;
-import dev.raftd.server.inspect.Alarms;
+import dev.raftd.condition.Conditions;
+import dev.raftd.condition.Effects;
+import dev.raftd.condition.MemberCondition;
 import dev.raftd.server.storage.Disk;
 import java.time.Instant;
 import java.util.Collections;
@@ -16,8 +16,6 @@ import org.slf4j.LoggerFactory;
 
 /// The TLS of both ports, and what operators learn about it. Thread-safe.
 public final class MemberTls {
-    /// The code of the alarm about a file that cannot be reloaded.
-    public static final String RELOAD_FAILED = "tls_reload_failed";
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberTls.class);
     private static final long WARNING_PERIOD_NANOS = TimeUnit.DAYS.toNanos(1);
@@ -86,14 +84,13 @@ public final class MemberTls {
     }
 
     /// Reloads the files, and reports those that are bad or expire soon. Blocks. Only one thread may call this.
-    public void check(Alarms alarms, long member) {
+    public void check(Conditions conditions) {
         ports().forEach(port -> port.material().reload());
         List<String> problems = ports().stream().flatMap(port -> port.material().problems().stream()).toList();
         if (problems.isEmpty()) {
-            alarms.clear(RELOAD_FAILED);
+            conditions.clear(Effects.TLS_RELOAD_FAILED);
         } else {
-            alarms.raise(new Alarm(RELOAD_FAILED, MemberIds.member(member) + " cannot reload " + problems.getFirst(),
-                    "correct the file before the member restarts; until then, it keeps using the previous content"));
+            conditions.raise(new MemberCondition.TlsReloadFailed(problems.getFirst()));
         }
         if (System.nanoTime() - nextWarningNanos >= 0) {
             nextWarningNanos = System.nanoTime() + WARNING_PERIOD_NANOS;

@@ -1,8 +1,8 @@
 package dev.raftd.server.upkeep;
 
 import dev.raftd.api.Alarm;
-import dev.raftd.api.ErrorCode;
 import dev.raftd.api.SpaceTrend;
+import dev.raftd.condition.Effects;
 import dev.raftd.server.inspect.Observation;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.lease.ExpiryCounter.Expired;
@@ -31,8 +31,8 @@ record SpaceSampler(Replica replica, SpaceTracker tracker, boolean raisesAlarm) 
         }
         tracker.sampleCompaction(System.nanoTime() / 1_000_000, replica.instruments().counters().earlyCompaction.getAndSet(null));
         Observation seen = replica.observe();
-        Alarm full = replica.instruments().alarms().list().stream().filter(alarm -> alarm.code().equals(ErrorCode.STORE_FULL.toString()))
-                .findFirst().orElse(null);
+        Alarm full = replica.conditions().alarms().stream().filter(alarm -> Effects.of(alarm) == Effects.STORE_FULL).findFirst()
+                .orElse(null);
         try (StoreView store = replica.store()) {
             tracker.sample(System.nanoTime() / 1_000_000, store, new SpaceTracker.MemberState(seen.capacity(), full,
                     raisesAlarm, replica.leader() != 0, seen.view().store().leaseCount(), expired));

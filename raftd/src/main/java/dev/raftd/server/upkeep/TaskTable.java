@@ -5,6 +5,8 @@ import static java.util.stream.Collectors.joining;
 
 import dev.raftd.MemberIds;
 import dev.raftd.api.IncidentsResponse.Incident;
+import dev.raftd.condition.Conditions;
+import dev.raftd.condition.Effects;
 import dev.raftd.quorum.MajorityConfig;
 import dev.raftd.server.archive.Archiver;
 import dev.raftd.server.etcd.EtcdServices;
@@ -12,7 +14,6 @@ import dev.raftd.server.follow.CopyDriver;
 import dev.raftd.server.gate.Gate;
 import dev.raftd.server.gate.WorkloadGate;
 import dev.raftd.server.http.ClientServer;
-import dev.raftd.server.inspect.Alarms;
 import dev.raftd.server.inspect.HistoryFiles;
 import dev.raftd.server.inspect.Inspector;
 import dev.raftd.server.membership.MemberView;
@@ -90,11 +91,11 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
 
     /// The columns are the name, the thread, the first pause, the period and the work.
     private List<Task> rows(SpaceSampler space) {
-        Alarms alarms = member.replica.instruments().alarms();
+        Conditions conditions = member.replica.conditions();
         List<Task> rows = new ArrayList<>(List.of(
                 new Task(STARTING_COPY, TIMER, NEVER, this::startCopy),
                 Task.of("the connection check", TIMER, SECOND, SECOND,
-                        () -> ports.clients.reportConnectionLimit(alarms, System.nanoTime())),
+                        () -> ports.clients.reportConnectionLimit(conditions, System.nanoTime())),
                 Task.of("the check of the peer port", TIMER, SECOND, SECOND, this::checkPeerPort),
                 Task.of("keeping the verdict on the store", CHECKS, SECOND, SECOND, member.replica::keepVerdict),
                 Task.of("the check of the store's size", CHECKS, 0, SECOND, space),
@@ -112,7 +113,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
             rows.add(Task.of("the check of the log", CHECKS, SECOND, SECOND, () -> haltIfEntriesAreLost(acknowledgedIndex)));
         }
         if (!config.security().tls().equals(TlsSettings.BothPorts.NONE)) {
-            rows.add(Task.of("the check of the certificates", "certificates", 0, SECOND, () -> ports.tls.check(alarms, config.id())));
+            rows.add(Task.of("the check of the certificates", "certificates", 0, SECOND, () -> ports.tls.check(conditions)));
         }
         if (member.archiver != null) {
             rows.addAll(member.archiver.tasks());
@@ -154,13 +155,14 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
 
     /// After either of these halts, the next start repairs the member.
     private void haltIfReplaceable(StateCheck check) {
-        if (check.mayBeReplaced(member.replica.leader()) && member.replica.isVerdictStored() && !member.replica.view().removed()) {
+        if (check.mayBeReplaced(member.replica.leader()) && member.replica.isVerdictStored()
+                && !member.replica.conditions().has(Effects.REMOVED)) {
             fatal.halt(new StateDiffersException(config.id()));
         }
     }
 
     private void haltIfEntriesAreLost(LongSupplier survey) {
-        long acknowledged = member.replica.mayHaveLostEntries() ? survey.getAsLong() : 0;
+        long acknowledged = member.replica.conditions().has(Effects.ENTRIES_MISSING) ? survey.getAsLong() : 0;
         if (acknowledged > 0) {
             var _ = member.replica.onLoop(raft -> {
                 if (raft.logState().lastIndex() < acknowledged) {
@@ -221,7 +223,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
 
     private String status() {
         MemberView view = member.replica.view();
-        String alarms = member.replica.instruments().alarms().list().stream().map(alarm -> "; alarm " + alarm.code()).collect(joining());
+        String alarms = member.replica.conditions().alarms().stream().map(alarm -> "; alarm " + alarm.code()).collect(joining());
         int voters = view.conf().voters().size();
         if (view.leader() == 0) {
             String need = voters == 0 ? "" : ", which needs a quorum of " + MajorityConfig.quorum(voters) + " of " + voters + " voters";

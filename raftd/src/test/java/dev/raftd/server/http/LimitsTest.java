@@ -3,7 +3,7 @@ package dev.raftd.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.ReadyResponse.ReadyTrace;
-import dev.raftd.server.inspect.Alarms;
+import dev.raftd.condition.Conditions;
 import dev.raftd.server.net.HttpConfig.ClientTimeouts;
 import dev.raftd.server.net.HttpConfig.Connections;
 import dev.raftd.server.net.HttpConfig.ItemCounts;
@@ -138,26 +138,26 @@ class LimitsTest extends ServerTest {
     @Timeout(60)
     void anAlarmIsActiveUntilTenSecondsAfterTheLimitWasLastReached() throws Exception {
         serve(new Times(new ClientTimeouts(WAIT, WAIT, WAIT, WAIT), WAIT, WAIT, 1));
-        Alarms alarms = new Alarms();
+        Conditions alarms = new Conditions(1);
         List<RawClient> clients = reachTheLimit();
         try {
             server.reportConnectionLimit(alarms, 0);
-            assertThat(alarms.list()).singleElement().asString().contains("rejects new clients: 127.0.0.1 already has 10 connections");
+            assertThat(alarms.alarms()).singleElement().asString().contains("rejects new clients: 127.0.0.1 already has 10 connections");
         } finally {
             answers.forEach(Runnable::run);
             close(clients);
         }
         // the server notices the closed connections a moment later
-        Alarms probe;
+        Conditions probe;
         do {
             TimeUnit.MILLISECONDS.sleep(10);
-            probe = new Alarms();
+            probe = new Conditions(1);
             server.reportConnectionLimit(probe, 0);
-        } while (!probe.list().isEmpty());
+        } while (!probe.alarms().isEmpty());
         server.reportConnectionLimit(alarms, TimeUnit.SECONDS.toNanos(9));
-        assertThat(alarms.list()).hasSize(1);
+        assertThat(alarms.alarms()).hasSize(1);
         server.reportConnectionLimit(alarms, TimeUnit.SECONDS.toNanos(10));
-        assertThat(alarms.list()).isEmpty();
+        assertThat(alarms.alarms()).isEmpty();
     }
 
     @Test

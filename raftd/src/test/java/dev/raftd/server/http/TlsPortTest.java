@@ -6,16 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.api.TlsEvidence.FailedHandshake;
-import dev.raftd.server.inspect.Alarms;
+import dev.raftd.condition.Conditions;
 import dev.raftd.server.net.ListenerRole;
 import dev.raftd.server.net.ListenerTls;
 import dev.raftd.server.tls.MemberTls;
 import dev.raftd.server.tls.TestPki;
 import dev.raftd.server.tls.TlsProtocols;
+import dev.raftd.server.tls.TlsSettings;
 import dev.raftd.server.tls.TlsSettings.KeyFiles;
 import dev.raftd.server.tls.TlsSettings.TlsPort;
 import dev.raftd.server.tls.TlsSettings.Verification;
-import dev.raftd.server.tls.TlsSettings;
 import dev.raftd.tls.CertificateRequest;
 import dev.raftd.tls.Credentials;
 import dev.raftd.tls.Pem;
@@ -70,7 +70,7 @@ final class TlsPortTest extends ServerTest {
     private final Credentials client;
     private final Credentials own;
     private final KeyFiles files;
-    private final Alarms alarms = new Alarms();
+    private final Conditions conditions = new Conditions(2);
     private MemberTls tls;
     private int securePort;
 
@@ -233,14 +233,14 @@ final class TlsPortTest extends ServerTest {
         assertOldPairAndAlarm("expired");
         pki.write("server", next);
         assertThat(presented()).isEqualTo(next.leaf());
-        tls.check(alarms, 2);
-        assertThat(alarms.list()).isEmpty();
+        tls.check(conditions);
+        assertThat(conditions.alarms()).isEmpty();
     }
 
     private void assertOldPairAndAlarm(String reason) throws IOException {
         assertThat(presented()).isEqualTo(own.leaf());
-        tls.check(alarms, 2);
-        assertThat(alarms.list()).singleElement()
+        tls.check(conditions);
+        assertThat(conditions.alarms()).singleElement()
                 .satisfies(alarm -> assertThat(alarm.detail()).contains("member 2", dir.toString(), reason));
     }
 

@@ -39,7 +39,7 @@ class IncidentWatchTest {
     private List<String> sample() {
         nowMillis += 1_000;
         int before = log.since(Long.MIN_VALUE).size();
-        MemberView view = new MemberView(null, null, null, leader, 5, StateType.FOLLOWER, false, Map.of());
+        MemberView view = new MemberView(null, null, null, leader, 5, StateType.FOLLOWER, Map.of());
         watch.sample(new Observation(view, null, 0, null, loop, cpu, null,
                 new Observation.PeersView(List.of(), List.of(link), FormatLevel.NEWEST)), List.of(),
                 syncMillis, nowMillis);

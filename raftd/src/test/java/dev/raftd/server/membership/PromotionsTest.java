@@ -40,7 +40,7 @@ class PromotionsTest {
 
     private static MemberView view(ConfState conf) {
         KvStore store = new KvStore();
-        return new MemberView(store.publish(), store::view, conf, 1, 1, StateType.LEADER, false, Map.of());
+        return new MemberView(store.publish(), store::view, conf, 1, 1, StateType.LEADER, Map.of());
     }
 
     private Promotions.NextSteps due(Promotions promotions, MemberView view, long tick) {

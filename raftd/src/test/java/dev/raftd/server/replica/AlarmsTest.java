@@ -3,7 +3,7 @@ package dev.raftd.server.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Alarm;
-import dev.raftd.server.inspect.Alarms;
+import dev.raftd.condition.MemberCondition;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.StoreAlarm;
 import dev.raftd.server.kv.StoreView;
@@ -11,28 +11,11 @@ import dev.raftd.server.reply.Reply;
 import org.junit.jupiter.api.Test;
 
 class AlarmsTest {
-    private final Alarms alarms = new Alarms();
-
-    @Test
-    void theLatestAlarmOfEachCodeIsKept() {
-        Alarm first = new Alarm("b", "first", "look");
-        Alarm second = new Alarm("b", "second", "look");
-        Alarm other = new Alarm("a", "other", "look");
-        alarms.raise(first);
-        alarms.raise(other);
-        alarms.raise(second);
-        assertThat(alarms.list()).containsExactly(other, second);
-        alarms.clear("b");
-        alarms.clear("never raised");
-        assertThat(alarms.list()).containsExactly(other);
-    }
-
     @Test
     void statusContainsTheAlarms() {
         TestCluster cluster = TestCluster.of(1, 1);
-        Alarm alarm = new Alarm("a", "something", "look");
-        cluster.replica(1).instruments().alarms().raise(alarm);
-        assertThat(cluster.status(1).alarms()).containsExactly(alarm);
+        cluster.replica(1).conditions().raise(new MemberCondition.SecondCluster(9));
+        assertThat(cluster.status(1).alarms()).extracting(Alarm::code).containsExactly("second_cluster");
     }
 
     @Test

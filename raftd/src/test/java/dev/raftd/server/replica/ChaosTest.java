@@ -115,7 +115,7 @@ class ChaosTest {
     private void check(TestCluster cluster) {
         assertThat(cluster.fatal).isEmpty();
         assertThat(cluster.nodes.values()).allSatisfy(node -> {
-            assertThat(node.replica().instruments().alarms().list()).isEmpty();
+            assertThat(node.replica().conditions().alarms()).isEmpty();
             assertThat(node.replica().observe().agreedIndex()).isEqualTo(node.view().appliedIndex());
         });
         TreeMap<Long, StoreView> views = new TreeMap<>();

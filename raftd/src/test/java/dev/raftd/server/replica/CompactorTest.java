@@ -3,15 +3,7 @@ package dev.raftd.server.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
-import dev.raftd.server.kv.CommandCodec;
-import dev.raftd.server.kv.Operation;
-import dev.raftd.server.kv.Proposal;
-import dev.raftd.server.kv.ProposalOrigin;
-import dev.raftd.server.kv.Write;
-import dev.raftd.server.storage.Pacer;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.Objects;
+import dev.raftd.condition.Conditions;
 import dev.raftd.raft.StateType;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.raftpb.Entry;
@@ -21,20 +13,29 @@ import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.inspect.Counters;
-import dev.raftd.server.journey.JourneyRecorder.DurableBatch;
 import dev.raftd.server.journey.JourneyRecorder;
+import dev.raftd.server.journey.JourneyRecorder.DurableBatch;
+import dev.raftd.server.kv.CommandCodec;
 import dev.raftd.server.kv.KvStore;
+import dev.raftd.server.kv.Operation;
+import dev.raftd.server.kv.Proposal;
+import dev.raftd.server.kv.ProposalOrigin;
+import dev.raftd.server.kv.Write;
 import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.reply.Result;
 import dev.raftd.server.sim.SimDisk;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.LogConfig;
+import dev.raftd.server.storage.Pacer;
 import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.SegmentedLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -105,7 +106,7 @@ class CompactorTest implements LogWriter.LogWriterListener {
     }
 
     private MemberView view() {
-        return new MemberView(store.publish(), store::view, conf, 0, 1, role, false, Map.of());
+        return new MemberView(store.publish(), store::view, conf, 0, 1, role, Map.of());
     }
 
     /// Writes and applies entries one by one, and lets the compactor run after each.
@@ -265,7 +266,7 @@ class CompactorTest implements LogWriter.LogWriterListener {
         apply(compactor, 3);
         receive(99);
         List<Long> served = new ArrayList<>();
-        Backups backups = new Backups(files, compactor, this::background, 10);
+        Backups backups = new Backups(files, compactor, this::background, 10, 42, new Conditions(SELF));
         backups.add(answer -> served.add(((Result.Ok<Backup>) answer).value().metadata().index()), view(), 1, 0);
         writer.runOnce();
         backups.ticked(view(), 1, 1);

@@ -3,15 +3,15 @@ package dev.raftd.server.replica;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.api.Alarm;
-import dev.raftd.api.ErrorCode;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.api.WriteResponse;
+import dev.raftd.condition.MemberCondition;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.incarnation.Occupant;
 import dev.raftd.server.incarnation.OwnAddress;
+import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.kv.StoreAlarm;
 import dev.raftd.server.membership.MemberChange;
@@ -36,7 +36,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import dev.raftd.server.kv.Command;
 
 /// Compares what each condition shows on every surface with `conditions.txt`. Tools and alerts depend on all of it.
 /// `-Dgenerate` rewrites the file.
@@ -77,7 +76,8 @@ class ConditionTableTest {
                 new Situation("a stranger knows one of three members with another directory", 3,
                         cluster -> keeper(cluster, null).knownWithOtherDirectory(STRANGER)),
                 new Situation("the member was removed", 3, cluster -> TestCluster.ok(cluster
-                        .<MembersResponse>ask(reply -> cluster.replica(1).requests().change(new MemberChange.Remove(AFFECTED), true, reply)))),
+                        .<MembersResponse>ask(
+                                reply -> cluster.replica(1).requests().change(new MemberChange.Remove(AFFECTED), true, reply)))),
                 new Situation("the member is stopping", 3, cluster -> cluster.replica(AFFECTED).refuseRequests()),
                 new Situation("acknowledged entries are missing", 3, cluster -> receive(cluster,
                         Message.builder(MessageType.MSG_HEARTBEAT).from(1).term(cluster.replica(1).term()).commit(1_000))),
@@ -88,12 +88,11 @@ class ConditionTableTest {
                     receive(cluster, Message.builder(MessageType.MSG_APP_RESP).from(1).term(cluster.replica(1).term()).index(1_000));
                 }),
                 new Situation("the connection limit is reached", 3,
-                        cluster -> cluster.replica(AFFECTED).instruments().alarms().raise(new Alarm("too_many_connections",
-                                "member 2 rejects new clients: it has 100 connections", ErrorCode.TOO_MANY_CONNECTIONS.next()))),
+                        cluster -> cluster.replica(AFFECTED).conditions()
+                                .raise(new MemberCondition.ConnectionLimit("it has 100 connections"))),
                 new Situation("a TLS file is bad", 3,
-                        cluster -> cluster.replica(AFFECTED).instruments().alarms().raise(new Alarm("tls_reload_failed",
-                                "member 2 cannot reload cert.pem: it is empty",
-                                "correct the file before the member restarts; until then, it keeps using the previous content"))));
+                        cluster -> cluster.replica(AFFECTED).conditions()
+                                .raise(new MemberCondition.TlsReloadFailed("cert.pem: it is empty"))));
     }
 
     private static ReplicaConfig.StoreLimits limits(long quotaBytes, long indexBytes) {
@@ -240,7 +239,9 @@ class ConditionTableTest {
     }
 
     private static String etcd(ScrapedMember.Answer answer, String field) throws IOException {
-        return answer.status() == 200 ? answer.json().path(field).toString() : answer.status() + " " + answer.json().path("message").asText();
+        return answer.status() == 200
+                ? answer.json().path(field).toString()
+                : answer.status() + " " + answer.json().path("message").asText();
     }
 
     private static String outcome(ScrapedMember.Answer answer) throws IOException {

@@ -4,7 +4,6 @@ import static dev.raftd.server.replica.TestCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.raftd.api.Alarm;
 import dev.raftd.api.BackupStatus;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.Capacity;
@@ -12,14 +11,15 @@ import dev.raftd.api.ClientId;
 import dev.raftd.api.ClientRoom;
 import dev.raftd.api.ClientsResponse;
 import dev.raftd.api.ErrorCode;
-import dev.raftd.api.Evidence.PacketLoss;
 import dev.raftd.api.Evidence;
+import dev.raftd.api.Evidence.PacketLoss;
 import dev.raftd.api.FollowStatus;
 import dev.raftd.api.Load;
 import dev.raftd.api.SpaceTrend;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.api.Workload;
 import dev.raftd.api.WriteResponse;
+import dev.raftd.condition.MemberCondition;
 import dev.raftd.raft.RawNode;
 import dev.raftd.server.accounting.Accounts;
 import dev.raftd.server.archive.ArchiveMetrics;
@@ -180,7 +180,8 @@ class FiringAlertsTest {
                     site.cluster.tick(5);
                 }),
                 // QuotaTest shows that a full store raises it
-                new AlertFault("RaftdStoreFull", site -> raise(site, "store_full")),
+                new AlertFault("RaftdStoreFull",
+                        site -> raise(site, new MemberCondition.StoreFull(MemberCondition.StoreFull.Reason.QUOTA, 9, 9))),
                 new AlertFault("RaftdQuotaAlmostReached", site -> site.fill(QUOTA_BYTES, "k", "v".repeat(100_000))),
                 new AlertFault("RaftdIndexLimitAlmostReached", site -> site.fill(INDEX_BYTES_MAX, "k".repeat(50_000), "v")),
                 // as StoredValues does
@@ -225,7 +226,7 @@ class FiringAlertsTest {
                 new AlertFault("RaftdLeaseLeak", site -> clients(site,
                         accounts -> accounts.add(CLIENT, null, new Load(new Load.Calls(20_000, 20_000, 0, 0, 0), 0, 0, 0, 20_000), null),
                         20_000, null)),
-                new AlertFault("RaftdAlarm", site -> raise(site, "term_jump")));
+                new AlertFault("RaftdAlarm", site -> raise(site, new MemberCondition.TermJump(9, "MsgVote", 1L << 50, 2))));
     }
 
     /// One client has sent these requests in a second.
@@ -277,8 +278,8 @@ class FiringAlertsTest {
                 site.registry);
     }
 
-    private static void raise(Site site, String code) {
-        site.replica().instruments().alarms().raise(new Alarm(code, "a fault", "a step"));
+    private static void raise(Site site, MemberCondition condition) {
+        site.replica().conditions().raise(condition);
     }
 
     private static Set<String> matches(String pattern) throws IOException {

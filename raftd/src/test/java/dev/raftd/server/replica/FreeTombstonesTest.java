@@ -143,7 +143,7 @@ final class FreeTombstonesTest {
         puts.forEach(put -> ok(put.answer()));
         for (long id = 1; id <= 3; id++) {
             assertThat(cluster.store(id).usage().tombstoneBytes()).isEqualTo(100L * MANY_KEYS);
-            assertThat(cluster.replica(id).instruments().alarms().list()).isEmpty();
+            assertThat(cluster.replica(id).conditions().alarms()).isEmpty();
             assertKeysAreReadable(id, before);
         }
     }

@@ -61,7 +61,7 @@ class QuotaTest {
     }
 
     private boolean hasAlarm() {
-        return cluster.nodes.values().stream().allMatch(node -> node.replica().instruments().alarms().list().stream()
+        return cluster.nodes.values().stream().allMatch(node -> node.replica().conditions().alarms().stream()
                 .map(Alarm::code).toList().contains("store_full"));
     }
 
@@ -99,7 +99,7 @@ class QuotaTest {
         long revision = cluster.store(1).revision();
         cluster.ask((Reply<CommandResult> reply) -> cluster.replica(1).requests().write(new Command.Compact(revision), null, reply));
         cluster.until("no alarm", () -> cluster.nodes.values().stream()
-                .allMatch(node -> node.replica().instruments().alarms().list().isEmpty()));
+                .allMatch(node -> node.replica().conditions().alarms().isEmpty()));
         ok(write(put("again", 500)));
     }
 
@@ -164,8 +164,8 @@ class QuotaTest {
     void anAlarmOnAStoreWithSpaceOnlyNeedsClearing() {
         start(ReplicaConfig.FullStore.ALARM);
         ok(command(new Command.SetAlarm(new StoreAlarm(1, StoreAlarm.AlarmCause.NO_SPACE), true)));
-        cluster.until("the alarm", () -> !cluster.replica(1).instruments().alarms().list().isEmpty());
-        assertThat(cluster.replica(1).instruments().alarms().list().getFirst().next())
+        cluster.until("the alarm", () -> !cluster.replica(1).conditions().alarms().isEmpty());
+        assertThat(cluster.replica(1).conditions().alarms().getFirst().next())
                 .isEqualTo("less than half of the quota is used, so clear the alarm: raftctl alarm disarm");
     }
 

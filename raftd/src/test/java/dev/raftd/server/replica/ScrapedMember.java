@@ -47,7 +47,8 @@ final class ScrapedMember implements AutoCloseable {
         replica = cluster.replica(id);
         HttpConfig config = new HttpConfig(id, "127.0.0.1", Set.of());
         Gate gate = new Gate(config, RequestLimits.DEFAULT, Gate.Security.DEFAULT, replica.requests(),
-                new Watches(replica::store, Runnable::run, (_, _) -> {}, 1 << 20), new PeerDialer(), new Budgets(MemoryPlan.of(1 << 30)), null);
+                new Watches(replica::store, Runnable::run, (_, _) -> {}, 1 << 20), new PeerDialer(), new Budgets(MemoryPlan.of(1 << 30)),
+                null);
         EtcdServices etcd = new EtcdServices(
                 new EtcdServices.LocalMember(cluster.clusterId, id, 1_000, replica::term, replica::revision, _ -> -1),
                 new EtcdServices.Limits(1, Duration.ofMinutes(10), false), gate, Runnable::run);

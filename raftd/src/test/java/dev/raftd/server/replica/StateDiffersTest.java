@@ -1,5 +1,7 @@
 package dev.raftd.server.replica;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.raftd.api.Alarm;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
@@ -7,12 +9,14 @@ import dev.raftd.api.MembersResponse;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.api.WriteResponse;
+import dev.raftd.condition.Conditions;
+import dev.raftd.condition.MemberCondition;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.HardState;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.kv.Command;
-import dev.raftd.server.kv.CommandCodec.DecodedEntry;
 import dev.raftd.server.kv.CommandCodec;
+import dev.raftd.server.kv.CommandCodec.DecodedEntry;
 import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.kv.Proposal;
 import dev.raftd.server.kv.Requester;
@@ -27,8 +31,6 @@ import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.LogConfig;
 import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.SegmentedLog;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.raftd.server.storage.SimDisks;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,7 +145,7 @@ class StateDiffersTest {
         cluster.compareStores();
         for (long id : ids) {
             cluster.kill(id);
-            assertThat(cluster.start(id).isWrong()).isTrue();
+            assertThat(cluster.start(id).comparison().isWrong()).isTrue();
         }
     }
 
@@ -155,7 +157,8 @@ class StateDiffersTest {
         assertThat(TestCluster.failure(read(cluster, corrupted, true)).code()).isEqualTo(ErrorCode.STATE_DIFFERS);
         cluster.tick(5);
         assertThat(TestCluster.failure(read(cluster, corrupted, false)).code()).isEqualTo(ErrorCode.STATE_DIFFERS);
-        assertThat(alarms(cluster, corrupted)).hasSize(1).isEqualTo(alarms(cluster, cluster.leader()));
+        assertThat(alarms(cluster, corrupted)).singleElement().usingRecursiveComparison().ignoringFields("kind", "facts")
+                .isEqualTo(alarms(cluster, cluster.leader()).getFirst());
     }
 
     @Test
@@ -170,7 +173,7 @@ class StateDiffersTest {
         assertThat(write(cluster, corrupted).code()).isEqualTo(ErrorCode.STATE_DIFFERS);
         cluster.replica(corrupted).keepVerdict();
         cluster.kill(corrupted);
-        assertThat(cluster.start(corrupted).isWrong()).isTrue();
+        assertThat(cluster.start(corrupted).comparison().isWrong()).isTrue();
     }
 
     @Test
@@ -338,10 +341,11 @@ class StateDiffersTest {
     void aDifferentStoreIsNotSentAsASnapshot() {
         TestCluster cluster = TestCluster.of(3, 8, SMALL);
         puts(cluster, 40);
+        Conditions conditions = new Conditions(1);
         SnapshotGate offered = new SnapshotGate(cluster.nodes.get(1L).recovered.log(),
-                cluster.nodes.get(1L).recovered.log().initialState().confState());
+                cluster.nodes.get(1L).recovered.log().initialState().confState(), conditions);
         assertThat(offered.snapshot()).isNotNull();
-        offered.withhold();
+        conditions.raise(new MemberCondition.Diverged("it differs", List.of(), null));
         assertThat(offered.snapshot()).isNull();
         assertThat(offered.takeSnapshotRequest()).isFalse();
     }

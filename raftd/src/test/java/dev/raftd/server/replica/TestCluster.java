@@ -233,7 +233,7 @@ final class TestCluster {
                         probe,
                         () -> node.ended = true, flightRecording, node.budgets),
                 new ReplicaListeners(StoreListener.NONE, List.of(), () -> node.auth, (before, _) -> before.close(), node.levels::add,
-                        () -> {}, null, Inspector.Reports.NONE));
+                        null, Inspector.Reports.NONE));
         node.check = new StateCheck(node.replica.comparison(), (url, question) -> hashes(id, url, question));
         return node.replica;
     }

@@ -2,7 +2,6 @@ package dev.raftd.server.statecheck;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.api.Alarm;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -48,16 +47,12 @@ class HashGroupsTest {
     }
 
     @Test
-    void theAlarmNamesTheIndexTheMembersAndTheNextStep() {
-        assertThat(new StateDifference(1234, true, split("1a 2a 3b", "123", "")).alarm(id -> "replace " + id))
-                .isEqualTo(new Alarm("state_differs",
-                        "since index 1234 the store of member 3 differs from that of the majority, members 1 and 2; it no longer serves requests",
-                        "replace 3"));
-        assertThat(new StateDifference(7, false, split("1a 2a 3a 4b 5c", "12345", "")).alarm(id -> "replace " + id))
-                .isEqualTo(new Alarm("state_differs",
-                        "at index 7, or earlier, the store of members 4 and 5 differs from that of the majority, members 1, 2 and 3; they no longer serve requests",
-                        "replace 4"));
-        assertThat(new StateDifference(7, true, split("1a 2b", "12", "")).alarm(id -> "replace " + id).detail()).isEqualTo(
+    void theSentenceNamesTheIndexAndTheMembers() {
+        assertThat(new StateDifference(1234, true, split("1a 2a 3b", "123", "")).sentence()).isEqualTo(
+                "since index 1234 the store of member 3 differs from that of the majority, members 1 and 2; it no longer serves requests");
+        assertThat(new StateDifference(7, false, split("1a 2a 3a 4b 5c", "12345", "")).sentence()).isEqualTo(
+                "at index 7, or earlier, the store of members 4 and 5 differs from that of the majority, members 1, 2 and 3; they no longer serve requests");
+        assertThat(new StateDifference(7, true, split("1a 2b", "12", "")).sentence()).isEqualTo(
                 "since index 7 the members' stores differ: one store is on member 1, another on member 2; no majority "
                         + "agrees, so the correct store is unknown, and all members continue to serve requests");
     }
