@@ -1,9 +1,7 @@
 package dev.raftd.server;
 
 import dev.raftd.MemberIds;
-import dev.raftd.api.MembersResponse;
 import dev.raftd.server.etcd.PeerDocuments;
-import dev.raftd.server.incarnation.OwnAddress;
 import dev.raftd.server.process.LostDataException;
 import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.repair.RepairAnswer;
@@ -14,10 +12,8 @@ import dev.raftd.server.replica.FatalHandler;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.settings.ClusterConfig;
 import dev.raftd.server.settings.MemberConfig;
-import dev.raftd.server.statecheck.HashRequest;
-import dev.raftd.server.statecheck.HashResponse;
-import dev.raftd.server.transport.ClusterView;
 import dev.raftd.server.transport.EtcdPeerRoute;
+import dev.raftd.server.transport.ReplicaView;
 import java.time.Instant;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -28,15 +24,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param currentSite must not block
 record PeerView(MemberConfig config, Replica replica, FatalHandler exit, Supplier<MemberSite> currentSite,
-        AddressKeeper keeper) implements ClusterView {
+        AddressKeeper keeper) implements ReplicaView {
     @Override
     public @Nullable MemberSite site() {
         return currentSite.get();
-    }
-
-    @Override
-    public @Nullable MembersResponse members() {
-        return replica.membersNow();
     }
 
     @Override
@@ -46,26 +37,6 @@ record PeerView(MemberConfig config, Replica replica, FatalHandler exit, Supplie
             case VERSION -> PeerDocuments.version();
             case PROBING -> PeerDocuments.probing(Instant.now());
         };
-    }
-
-    @Override
-    public @Nullable HashResponse hashes(HashRequest request) {
-        return replica.answer(request);
-    }
-
-    @Override
-    public boolean isRemoved(long id) {
-        return replica.isRemoved(id);
-    }
-
-    @Override
-    public boolean isRemovedDurably(long id) {
-        return replica.isRemovedDurably(id);
-    }
-
-    @Override
-    public void removed(long reportedBy) {
-        replica.removalConfirmedBy(reportedBy);
     }
 
     @Override
@@ -106,15 +77,5 @@ record PeerView(MemberConfig config, Replica replica, FatalHandler exit, Supplie
     @Override
     public void duplicateSeen(long member, String detail) {
         keeper.duplicateSeen(member, detail);
-    }
-
-    @Override
-    public void knownWithOtherDirectory(long sender) {
-        keeper.knownWithOtherDirectory(sender);
-    }
-
-    @Override
-    public OwnAddress address() {
-        return keeper.address();
     }
 }

@@ -10,10 +10,8 @@ import dev.raftd.raftpb.MessageType;
 import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.archive.CommitHistory;
 import dev.raftd.server.follow.CopyDriver;
-import dev.raftd.server.incarnation.KnownPeers.HandshakeVerdict;
 import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.incarnation.Occupant;
-import dev.raftd.server.incarnation.SenderRules;
 import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.membership.PeerProbe;
 import dev.raftd.server.process.ExitReason;
@@ -41,7 +39,10 @@ import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.task.Task;
 import dev.raftd.server.transport.CallingMember;
+import dev.raftd.server.transport.MemoryPort;
 import dev.raftd.server.transport.PeerDirectory;
+import dev.raftd.server.transport.ReplicaView;
+import dev.raftd.server.transport.TransportConfig;
 import dev.raftd.why.CauseCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,7 +57,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A running member of the [RepairSimulation]: the daemon's replica, with a transport that passes whole messages to a URL.
-final class RepairMember implements Transport {
+final class RepairMember implements Transport, ReplicaView {
     private static final long RECONNECT_NANOS = 1_000 * RunParameters.MILLIS;
 
     final long id;
@@ -76,6 +77,7 @@ final class RepairMember implements Transport {
     private Map<Long, String> peerUrls = Map.of();
     private final SimAddresses addresses;
     private final AddressKeeper keeper;
+    private final MemoryPort port;
     private final DirectoryWatch watch;
     private final OwnedDirectory directory;
     private MemberView traced;
@@ -91,7 +93,7 @@ final class RepairMember implements Transport {
         known = files.knownPeers();
         addresses = new SimAddresses(world, machine, id, new PeerDirectory(id, this::isRemoved));
         directory = owned;
-        watch = new DirectoryWatch(owned, this::replica, this::fail);
+        watch = new DirectoryWatch(owned, this::replica, this::failed);
         if (world.checksPlaces) {
             owned.pin(recovered);
         }
@@ -116,14 +118,18 @@ final class RepairMember implements Transport {
         traced = replica.view();
         keeper = new AddressKeeper(replica, recovered, machine.settings().place(owned.disk(), known.self().current().startId()),
                 () -> addresses);
+        port = new MemoryPort(new TransportConfig(id, Identity.hex(clusterId), "sim"), known, replica, snapshots, this,
+                addresses.directory(), addresses::admit);
     }
 
-    private Replica replica() {
+    @Override
+    public Replica replica() {
         return replica;
     }
 
-    private boolean isRemoved(long peer) {
-        return replica.isRemoved(peer);
+    @Override
+    public AddressKeeper keeper() {
+        return keeper;
     }
 
     /// Starts the threads.
@@ -180,7 +186,8 @@ final class RepairMember implements Transport {
         });
     }
 
-    private void fail(Throwable cause) {
+    @Override
+    public void failed(Throwable cause) {
         ExitReason reason = ExitReason.of(cause);
         boolean isClone = reason.code().equals(CauseCode.DUPLICATE_MEMBER.toString());
         RepairWorld.check(!isClone || world.clones.contains(machine), "NOT_DISPLACED", machine.name + " takes itself for a clone");
@@ -240,7 +247,8 @@ final class RepairMember implements Transport {
         work();
     }
 
-    void repair(RepairRequest request, Consumer<RepairAnswer> reply) {
+    @Override
+    public void repair(RepairRequest request, Consumer<RepairAnswer> reply) {
         replica.repair(request, RepairWorld.POLICY, answer -> {
             world.answered(this, answer);
             reply.accept(answer);
@@ -272,54 +280,31 @@ final class RepairMember implements Transport {
     /// The handshake with the member at a URL.
     private boolean isAccepted(RepairMachine to, long expectedId) {
         RepairMember receiver = to.member();
-        if (receiver == null || receiver.clusterId != clusterId || (receiver.id != expectedId && !receiver.replica.isRemoved(expectedId))) {
+        if (receiver == null) {
             return false;
         }
-        boolean isConfigured = peerUrls.containsKey(expectedId) && !addresses.detours().containsKey(expectedId);
-        if (receiver.replica.isRemoved(id)) {
-            if (isConfigured) {
-                replica.removalConfirmedBy(expectedId);
-            }
-            return false;
+        String refusal = receiver.port.admit(port.hello(expectedId));
+        if (refusal.isEmpty()) {
+            receiver.replica.peerSupports(id, levelMax);
+        } else if (equals(machine.member())) {
+            machine.run(() -> port.rejected(expectedId, refusal));
         }
-        if (receiver.id == expectedId && !passesAddressCheck(receiver, isConfigured)) {
-            return false;
-        }
-        HandshakeVerdict verdict = receiver.id == expectedId
-                ? receiver.known.checkAndStore(id, known.self(), known.of(expectedId), receiver.replica::isRemoved)
-                : receiver.known.check(id, known.self(), null);
-        boolean hasLostData = verdict == HandshakeVerdict.SENDER_DATA_MISSING || verdict == HandshakeVerdict.SENDER_DATA_ROLLED_BACK;
-        if (hasLostData && isConfigured && equals(machine.member())) {
-            LostDataException loss = verdict == HandshakeVerdict.SENDER_DATA_MISSING
-                    ? LostDataException.missing(id, receiver.id, Path.of(machine.name))
-                    : LostDataException.rolledBack(id, receiver.id, Path.of(machine.name));
-            machine.run(() -> Objects.requireNonNull(machine.process).halt(loss));
-        }
-        if (receiver.id != expectedId) {
-            return false;
-        }
-        receiver.replica.peerSupports(id, levelMax);
-        if (verdict == HandshakeVerdict.ACCEPTED && peerUrls.containsKey(id)) {
-            var _ = receiver.addresses.directory().addGuest(id, announcedUrl());
-        }
-        return verdict == HandshakeVerdict.ACCEPTED;
+        return refusal.isEmpty();
     }
 
-    private String announcedUrl() {
-        return keeper.address().announced(peerUrls.getOrDefault(id, ""));
+    @Override
+    public void dataMissing(long reportedBy) {
+        Objects.requireNonNull(machine.process).halt(LostDataException.missing(id, reportedBy, Path.of(machine.name)));
     }
 
-    private boolean passesAddressCheck(RepairMember receiver, boolean isConfigured) {
-        SenderRules.Urls urls = receiver.addresses.directory().urlsOf(id, announcedUrl());
-        if (urls == null || receiver.known.check(id, known.self(), known.of(receiver.id)) != HandshakeVerdict.ACCEPTED) {
-            return true;
-        }
-        SenderRules rules = new SenderRules(Identity.hex(clusterId), id, known.self().current(), receiver.known.of(id), false, urls);
-        SenderRules.Verdict verdict = receiver.addresses.check(rules);
-        if (verdict == SenderRules.Verdict.DUPLICATE && isConfigured && equals(machine.member())) {
-            machine.run(() -> keeper.haltAsDuplicate(receiver.machine.name + " refuses it"));
-        }
-        return rules.urlAfter(verdict).isPresent();
+    @Override
+    public void dataRolledBack(long reportedBy) {
+        Objects.requireNonNull(machine.process).halt(LostDataException.rolledBack(id, reportedBy, Path.of(machine.name)));
+    }
+
+    @Override
+    public void duplicated(long reportedBy) {
+        keeper.haltAsDuplicate("member " + reportedBy + " refuses it");
     }
 
     @Override

@@ -8,11 +8,9 @@ import java.util.Map;
 
 /// How a [RepairMember] finds its peers. The questions take no time.
 record SimAddresses(RepairWorld world, RepairMachine machine, long id, PeerDirectory directory) implements AddressKeeper.Network {
-    SenderRules.Verdict check(SenderRules rules) {
-        if (!rules.needsOccupants()) {
-            return SenderRules.Verdict.AT_STORED_URL;
-        }
-        SenderRules.Verdict verdict = admit(rules);
+    @Override
+    public SenderRules.Verdict admit(SenderRules rules) {
+        SenderRules.Verdict verdict = AddressKeeper.Network.super.admit(rules);
         world.coverage.hit("sender: " + verdict);
         return verdict;
     }

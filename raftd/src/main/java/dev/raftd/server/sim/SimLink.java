@@ -151,13 +151,8 @@ final class SimLink {
     }
 
     private void rejected(MemoryPort.OpenedConnection opening, int attemptId) {
-        boolean counts = !isClosed() && port.isConfigured(peer);
-        if (counts && opening.isRemoved()) {
-            from.run(() -> from.transport().removed(peer));
-        } else if (counts && opening.isDataMissing()) {
-            from.run(() -> from.transport().dataMissing(peer));
-        } else if (counts && opening.isDataRolledBack()) {
-            from.run(() -> from.transport().dataRolledBack(peer));
+        if (!isClosed()) {
+            port.rejected(peer, opening.refusal());
         }
         world.coverage.hit("connection rejected: " + opening.refusal());
         world.trace.line(from.id(), "is rejected by member " + peer + ": " + opening.refusal());

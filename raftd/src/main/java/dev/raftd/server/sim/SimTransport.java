@@ -4,6 +4,7 @@ import dev.raftd.api.Evidence;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
+import dev.raftd.server.incarnation.SenderRules;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.SnapshotFiles;
 import dev.raftd.server.replica.Transport;
@@ -12,6 +13,7 @@ import dev.raftd.server.statecheck.HashResponse;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.transport.ClusterView;
 import dev.raftd.server.transport.MemoryPort;
+import dev.raftd.server.transport.PeerDirectory;
 import dev.raftd.server.transport.TransportConfig;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -45,7 +47,8 @@ final class SimTransport implements Transport, ClusterView {
         this.replica = replica;
         this.files = files;
         TransportConfig config = new TransportConfig(process.id(), Identity.hex(SimProcess.CLUSTER), "sim");
-        port = new MemoryPort(config, process.knownPeers(), new SimInbox(), files, this);
+        port = new MemoryPort(config, process.knownPeers(), new SimInbox(), files, this, new PeerDirectory(process.id(), replica::isRemoved),
+                _ -> SenderRules.Verdict.AT_STORED_URL);
     }
 
     // sending
@@ -261,17 +264,17 @@ final class SimTransport implements Transport, ClusterView {
 
     @Override
     public void removed(long reporter) {
-        replica.removalConfirmedBy(reporter);
+        process.run(() -> replica.removalConfirmedBy(reporter));
     }
 
     @Override
     public void dataMissing(long reporter) {
-        process.onDataLossReported(reporter);
+        process.run(() -> process.onDataLossReported(reporter));
     }
 
     @Override
     public void dataRolledBack(long reporter) {
-        process.onDataLossReported(reporter);
+        dataMissing(reporter);
     }
 
     @Override

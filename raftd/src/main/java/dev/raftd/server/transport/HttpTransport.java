@@ -60,11 +60,12 @@ public final class HttpTransport implements Transport, AutoCloseable {
         directory = new PeerDirectory(config.id(), view::isRemoved);
         peers = directory.peers();
         addresses = new SenderAddresses(config, dialer, directory, this::updateLinks);
+        SenderAdmission admission = new SenderAdmission(config, knownPeers, view, directory, addresses::admit, streams::isOpen, this::addGuest);
         server = new PeerServer(
                 new PeerServerContext(config, () -> peers, new LocalReplica(receiver, snapshots, view), metrics,
                         new PeerStreams(streams, snapshotStreams, partials),
-                        new SenderChecks(knownPeers, notices, this::accepted, this::heard, peer -> links.get(peer),
-                                new UnknownPeerLookup(config, dialer, this::addGuest), this::addGuest, addresses)));
+                        new SenderChecks(admission, notices, this::accepted, this::heard, peer -> links.get(peer),
+                                new UnknownPeerLookup(config, dialer, this::addGuest))));
     }
 
     /// Listens for peers on an address; see [SecurablePort#bind]. Messages can be sent before that.

@@ -2,8 +2,8 @@ package dev.raftd.server.transport;
 
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.Snapshot;
-import dev.raftd.server.incarnation.KnownPeers.HandshakeVerdict;
 import dev.raftd.server.incarnation.KnownPeers;
+import dev.raftd.server.incarnation.SenderRules;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.replica.Transport.MessageReceiver;
 import dev.raftd.server.replica.Transport.Snapshots;
@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import okio.Buffer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,23 +42,7 @@ public final class MemoryPort {
     ///
     /// @param inbound null if it was rejected
     /// @param refusal the error code; empty if it was accepted
-    public record OpenedConnection(@Nullable Inbound inbound, String refusal) {
-        public boolean isUnknownMember() {
-            return refusal.equals(PeerRejection.UNKNOWN_MEMBER.code());
-        }
-
-        public boolean isRemoved() {
-            return refusal.equals(PeerRejection.MEMBER_REMOVED.code());
-        }
-
-        public boolean isDataMissing() {
-            return refusal.equals(PeerRejection.DATA_MISSING.code());
-        }
-
-        public boolean isDataRolledBack() {
-            return refusal.equals(PeerRejection.DATA_ROLLED_BACK.code());
-        }
-    }
+    public record OpenedConnection(@Nullable Inbound inbound, String refusal) {}
 
     private final TransportConfig config;
     private final KnownPeers knownPeers;
@@ -69,42 +54,51 @@ public final class MemoryPort {
     private final FrameWriter writer = new FrameWriter();
     private final Buffer buffer = new Buffer();
     private final PeerDirectory directory;
-    private PeerUrls peers;
+    private final SenderAdmission admission;
     private long handshakes;
 
-    public MemoryPort(TransportConfig config, KnownPeers knownPeers, MessageReceiver receiver, Snapshots files, ClusterView view) {
+    /// @param addresses decides where a sender runs, and stores that in the directory
+    public MemoryPort(TransportConfig config, KnownPeers knownPeers, MessageReceiver receiver, Snapshots files, ClusterView view,
+            PeerDirectory directory, Function<SenderRules, SenderRules.Verdict> addresses) {
         this.config = config;
         this.knownPeers = knownPeers;
         this.receiver = receiver;
         this.files = files;
         this.view = view;
-        directory = new PeerDirectory(config.id(), view::isRemoved);
-        peers = directory.peers();
+        this.directory = directory;
+        admission = new SenderAdmission(config, knownPeers, view, directory, addresses, streams::isOpen, directory::addGuest);
     }
 
     /// Replaces the list of members.
     public void members(Map<Long, String> urls) {
         directory.configure(urls);
-        peers = directory.peers();
+        PeerUrls peers = directory.peers();
         streams.retain(peers::isMember);
         snapshotStreams.retain(peers::isMember);
     }
 
     /// The members and the guests.
     public SortedSet<Long> peerIds() {
-        return new TreeSet<>(peers.urls().keySet());
+        return new TreeSet<>(directory.peers().urls().keySet());
     }
 
     /// Whether a peer is a member and no guest, so that its answer may stop this member.
     public boolean isConfigured(long peer) {
-        return peers.isConfigured(peer);
+        return directory.peers().isConfigured(peer);
     }
 
     // sending
 
     public Hello hello(long peer) {
         return new Hello(new Handshake(Handshake.VERSION, config.clusterId(), config.id(), peer, knownPeers.self(), ++handshakes,
-                knownPeers.of(peer), FormatLevel.BASE, peers.ownUrl()));
+                knownPeers.of(peer), FormatLevel.BASE, view.address().announced(directory.peers().ownUrl())));
+    }
+
+    /// Called when a peer has rejected a handshake of this member.
+    public void rejected(long peer, String refusal) {
+        if (isConfigured(peer)) {
+            PeerRejection.notifyMember(view, peer, refusal);
+        }
     }
 
     /// Encodes a message as a frame.
@@ -138,17 +132,10 @@ public final class MemoryPort {
     /// @param close         called when a newer connection replaces this one, or the peer is not a member any more
     public OpenedConnection open(Hello hello, long snapshotBytes, Runnable close) {
         Handshake h = hello.handshake;
-        Handshake.HandshakeRefusal refused = h.refusal(config, peers, view, knownPeers);
-        PeerRejection refusal = refused == null ? null : refused.code();
-        if (refusal == null) {
-            refusal = refusal(knownPeers.checkAndStore(h.from(), h.history(), h.known(), view::isRemoved));
-        }
-        if (refusal == null && directory.addGuest(h.from(), h.url())) {
-            peers = directory.peers();
-        }
-        PeerStream stream = refusal == null ? (snapshotBytes >= 0 ? snapshotStreams : streams).open(h, close) : null;
+        String refusal = admit(hello);
+        PeerStream stream = refusal.isEmpty() ? (snapshotBytes >= 0 ? snapshotStreams : streams).open(h, close) : null;
         if (stream == null) {
-            return new OpenedConnection(null, (refusal == null ? PeerRejection.REPLAYED : refusal).code());
+            return new OpenedConnection(null, refusal.isEmpty() ? PeerRejection.REPLAYED.code() : refusal);
         }
         if (snapshotBytes < 0) {
             receiver.streamOpened(h.from());
@@ -156,14 +143,10 @@ public final class MemoryPort {
         return new OpenedConnection(new Inbound(stream, snapshotBytes), "");
     }
 
-    private static @Nullable PeerRejection refusal(HandshakeVerdict verdict) {
-        return switch (verdict) {
-            case ACCEPTED -> null;
-            case SENDER_DATA_MISSING -> PeerRejection.DATA_MISSING;
-            case SENDER_DATA_ROLLED_BACK -> PeerRejection.DATA_ROLLED_BACK;
-            case OWN_DATA_MISSING, OWN_DATA_ROLLED_BACK -> PeerRejection.RECEIVER_LOST_DATA;
-            case TOO_MANY -> PeerRejection.UNAVAILABLE;
-        };
+    /// Answers a handshake without opening a stream. Returns the error code; empty if the sender is accepted.
+    public String admit(Hello hello) {
+        Handshake.HandshakeRefusal refusal = admission.admit(hello.handshake, directory.peers(), "");
+        return refusal == null ? "" : refusal.code().code();
     }
 
     /// An accepted connection.
@@ -213,14 +196,14 @@ public final class MemoryPort {
                 return;
             }
             Message m = PeerConnection.decode(array, offset, length);
-            PeerMessageCheck.stream(m, stream.peer(), peers);
+            PeerMessageCheck.stream(m, stream.peer(), directory.peers());
             receiver.received(m);
         }
 
         private void snapshotFrame(byte[] array, int offset, int length) throws BadFrameException {
             if (snapshotMessage == null) {
                 Message m = PeerConnection.decode(array, offset, length);
-                PeerMessageCheck.snapshot(m, stream.peer(), peers);
+                PeerMessageCheck.snapshot(m, stream.peer(), directory.peers());
                 snapshotMessage = m;
                 begin(m);
             } else {

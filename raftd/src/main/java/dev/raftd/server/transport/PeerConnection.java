@@ -7,9 +7,6 @@ import dev.raftd.api.MembersResponse;
 import dev.raftd.raftpb.Codec;
 import dev.raftd.raftpb.CodecException;
 import dev.raftd.raftpb.Message;
-import dev.raftd.server.incarnation.KnownPeers.HandshakeVerdict;
-import dev.raftd.server.incarnation.KnownPeers;
-import dev.raftd.server.incarnation.SenderRules;
 import dev.raftd.server.net.BrowserCheck;
 import dev.raftd.server.net.TlsHandshake;
 import dev.raftd.server.repair.MemberSite;
@@ -47,12 +44,12 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +63,7 @@ import org.slf4j.LoggerFactory;
 ///      ├───── echo request ─> ECHO ── any other request, 30 s without one ──────────────────> DONE
 ///      └───── anything else ── answered ──────────────────────────────────────────────────> DONE
 ///
-/// In state PREPARING, another thread stores the sender's incarnation or opens a partially received snapshot.
+/// In state PREPARING, another thread runs the [SenderAdmission] or opens a partially received snapshot.
 final class PeerConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
     private static final ObjectWriter MEMBERS = ApiJson.strict().writerFor(MembersResponse.class);
@@ -92,6 +89,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     /// Whether `stream` carries messages, and not a snapshot.
     private boolean carriesMessages;
     private @Nullable SnapshotReceiver snapshot;
+    private boolean hasEarlyFrame;
     private int echoBytes;
     private @Nullable Future<?> echoTimeout;
 
@@ -237,7 +235,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         }
         if (notice.code().equals(PeerRejection.DUPLICATE_MEMBER.code())) {
             // the member itself has not exited
-            server.member().view().duplicateSeen(from, "on " + hostOf(ctx) + ", " + notice.message().replaceFirst("(?s); .*", ""));
+            server.member().view().duplicateSeen(from, "on " + hostOf(ctx) + ", " + notice.message());
         } else {
             server.senders().notices().received(from, notice);
             if (notice.status() != null) {
@@ -299,65 +297,16 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
                             + " is missing");
             return;
         }
-        noteOwnPlace(h, request.headers().get(HttpHeaderNames.HOST, ""));
-        HandshakeRefusal refusal = h.refusal(server.config(), server.peers().get(), server.member().view(), server.senders().known());
-        if (refusal != null && refusal.code() == PeerRejection.UNKNOWN_MEMBER) {
+        String host = request.headers().get(HttpHeaderNames.HOST, "");
+        runBlocking(ctx, () -> Optional.ofNullable(server.senders().admission().admit(h, server.peers().get(), host)),
+                refusal -> refusal.ifPresentOrElse(reason -> refuse(ctx, h, reason), () -> accept(ctx, h, activeStreams, offset)), _ -> {});
+    }
+
+    private void refuse(ChannelHandlerContext ctx, Handshake h, HandshakeRefusal refusal) {
+        if (refusal.code() == PeerRejection.UNKNOWN_MEMBER) {
             server.senders().lookup().unknown(h.from(), server.peers().get().configured());
         }
-        if (refusal != null) {
-            refuse(ctx, refusal.code(), refusal.detail());
-        } else if (offset.name().sizeBytes() > server.config().limits().snapshots().bytesMax()) {
-            refuse(ctx, PeerRejection.TOO_LARGE, "a snapshot of " + offset.name().sizeBytes() + " bytes exceeds the limit");
-        } else {
-            checkAddress(ctx, h, () -> checkIncarnation(ctx, h, verdict -> answerHandshake(ctx, h, verdict, activeStreams, offset)));
-        }
-    }
-
-    /// A handshake also shows at which URL, and with which directory, the sender knows this member.
-    private void noteOwnPlace(Handshake h, String host) {
-        if (!h.clusterId().equals(server.config().clusterId()) || h.to() != server.config().id()) {
-            return;
-        }
-        Predicate<String> isDialed = url -> Stream.ofNullable(PeerUrl.parse(url)).map(PeerUrl::authority).anyMatch(host::equals);
-        String storedUrl = server.peers().get().ownUrl();
-        if (isDialed.test(storedUrl) && !isDialed.test(announcedUrl())) {
-            server.member().view().address().reachedAt(storedUrl);
-        }
-        if (server.senders().known().check(h.from(), h.history(), h.known()) == HandshakeVerdict.OWN_DATA_MISSING) {
-            server.member().view().knownWithOtherDirectory(h.from());
-        }
-    }
-
-    /// Keeps a second process of a member from being stored as its successor.
-    private void checkAddress(ChannelHandlerContext ctx, Handshake h, Runnable next) {
-        KnownPeers known = server.senders().known();
-        SenderRules rules = server.senders().addresses().rulesFor(h, known.of(h.from()), server.streams().messages().isOpen(h.from()));
-        if (rules == null || known.check(h.from(), h.history(), h.known()) != HandshakeVerdict.ACCEPTED) {
-            next.run();
-            return;
-        }
-        String member = MemberIds.member(h.from());
-        runBlocking(ctx, () -> server.senders().addresses().admit(rules), verdict -> {
-            switch (verdict) {
-                case AT_STORED_URL, AT_ANNOUNCED_URL -> next.run();
-                case UNDECIDED ->
-                    refuse(ctx, PeerRejection.UNAVAILABLE, "another process may still be " + member + " at " + rules.urls().current());
-                case DUPLICATE ->
-                    refuse(ctx, PeerRejection.DUPLICATE_MEMBER, "another process is " + member + " at " + rules.urls().current());
-            }
-        }, _ -> {});
-    }
-
-    /// Stores the sender's new incarnation before accepting any data from it.
-    private void checkIncarnation(ChannelHandlerContext ctx, Handshake h, Consumer<HandshakeVerdict> answer) {
-        KnownPeers known = server.senders().known();
-        HandshakeVerdict verdict = known.check(h.from(), h.history(), h.known());
-        if (verdict != HandshakeVerdict.ACCEPTED || known.isStored(h.from(), h.incarnation())) {
-            answer.accept(verdict);
-        } else {
-            runBlocking(ctx, () -> known.checkAndStore(h.from(), h.history(), h.known(), server.member().view()::isRemoved), answer,
-                    _ -> {});
-        }
+        refuse(ctx, refusal.code(), refusal.detail());
     }
 
     /// Runs blocking disk I/O outside the event loop.
@@ -379,28 +328,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         });
     }
 
-    private void answerHandshake(ChannelHandlerContext ctx, Handshake h, HandshakeVerdict verdict, ActiveStreams activeStreams,
-            SnapshotOffset offset) {
-        switch (verdict) {
-            case ACCEPTED -> accept(ctx, h, activeStreams, offset);
-            case SENDER_DATA_MISSING -> refuse(ctx, PeerRejection.DATA_MISSING,
-                    MemberIds.member(h.from()) + " used a different data directory when " + MemberIds.member(h.to())
-                            + " last heard from it");
-            case SENDER_DATA_ROLLED_BACK -> refuse(ctx, PeerRejection.DATA_ROLLED_BACK,
-                    "the data directory of " + MemberIds.member(h.from()) + " is older than it was when " + MemberIds.member(h.to())
-                            + " last heard from it");
-            // Any client could make this claim, so this member keeps running. It stops only if the peer rejects one of its outgoing
-            // connections for this reason.
-            case OWN_DATA_MISSING, OWN_DATA_ROLLED_BACK -> refuse(ctx, PeerRejection.RECEIVER_LOST_DATA,
-                    MemberIds.member(h.from()) + " remembers a different data directory for " + MemberIds.member(h.to())
-                            + ", or a newer state of it");
-            case TOO_MANY -> refuse(ctx, PeerRejection.UNAVAILABLE,
-                    "this member already knows " + KnownPeers.MEMBERS_MAX + " other members, which is the limit");
-        }
-    }
-
     private void accept(ChannelHandlerContext ctx, Handshake h, ActiveStreams activeStreams, SnapshotOffset offset) {
-        server.senders().guests().accept(h.from(), h.url());
+        if (offset.name().sizeBytes() > server.config().limits().snapshots().bytesMax()) {
+            refuse(ctx, PeerRejection.TOO_LARGE, "a snapshot of " + offset.name().sizeBytes() + " bytes exceeds the limit");
+            return;
+        }
         PeerStream opened = activeStreams.open(h, ctx.channel()::close);
         if (opened == null) {
             refuse(ctx, PeerRejection.REPLAYED,
@@ -444,6 +376,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void startReceiving(ChannelHandlerContext ctx, PeerConnectionState next) {
+        if (hasEarlyFrame) {
+            refuse(ctx, PeerRejection.MALFORMED, "a frame arrived before the handshake was answered");
+            return;
+        }
         frames = new FrameReader(server.config().limits().frameBytesMax());
         state = next;
         FullHttpResponse accepted = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER);
@@ -474,9 +410,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void content(ChannelHandlerContext ctx, HttpContent content) {
-        if (state == PeerConnectionState.PREPARING) {
-            refuse(ctx, PeerRejection.MALFORMED, "a frame arrived before the handshake was answered");
-        }
+        hasEarlyFrame |= state == PeerConnectionState.PREPARING;
         if (state != PeerConnectionState.STREAM && state != PeerConnectionState.SNAPSHOT) {
             return;
         }
@@ -568,7 +502,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         }
         FullHttpResponse response = PeerResponses.response(HttpResponseStatus.OK, "application/json", PeerResponses.json(MEMBERS, members));
         response.headers().set(PeerPaths.MEMBER, Long.toUnsignedString(server.config().id()));
-        response.headers().set(OccupantProbe.HEADER, OccupantProbe.header(server.senders().known().self().current().startId(),
+        response.headers().set(OccupantProbe.HEADER, OccupantProbe.header(server.senders().admission().known().self().current().startId(),
                 server.member().view().address().standing(server.peers().get().ownUrl())));
         respond(ctx, response);
     }
@@ -597,7 +531,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         MemberSite site = server.member().view().site();
         server.member().view().acknowledgedIndex(asker,
                 index -> respondLater(ctx, new PeerState(PeerState.Phase.RUNNING, Long.parseUnsignedLong(server.config().clusterId(), 16),
-                        members == null ? List.of() : members.members(), server.senders().known().of(asker), index, isRemoved, site)));
+                        members == null ? List.of() : members.members(), server.senders().admission().known().of(asker), index, isRemoved, site)));
     }
 
     private void repair(ChannelHandlerContext ctx, @Nullable RepairRequest request) {

@@ -26,6 +26,8 @@ public final class PeerDirectory {
     private final SequencedMap<Long, String> guests = new LinkedHashMap<>();
     private final SortedMap<Long, String> detours = new TreeMap<>();
     private Map<Long, String> configured = Map.of();
+    /// Null after a change.
+    private @Nullable PeerUrls peers;
 
     public PeerDirectory(long self, LongPredicate isRemoved) {
         this.self = self;
@@ -33,6 +35,7 @@ public final class PeerDirectory {
     }
 
     public void configure(Map<Long, String> urls) {
+        peers = null;
         configured = Map.copyOf(urls);
         detours.entrySet().removeIf(detour -> isNeedless(detour.getKey(), detour.getValue()));
         guests.keySet().removeIf(id -> configured.containsKey(id) || isRemoved.test(id));
@@ -43,6 +46,7 @@ public final class PeerDirectory {
         if (configured.containsKey(id) || isRemoved.test(id) || PeerUrl.parse(url) == null) {
             return false;
         }
+        peers = null;
         boolean isNew = !url.equals(guests.putLast(id, url));
         if (guests.size() > GUESTS_MAX) {
             guests.pollFirstEntry();
@@ -52,6 +56,7 @@ public final class PeerDirectory {
 
     /// Sets where a member is answered, and returns whether that has changed.
     public boolean answerAt(long id, String url) {
+        peers = null;
         return isNeedless(id, url) ? detours.remove(id) != null : !url.equals(detours.put(id, url));
     }
 
@@ -69,15 +74,18 @@ public final class PeerDirectory {
     }
 
     /// The URLs of a sender; null unless the configuration lists it.
-    public SenderRules.@Nullable Urls urlsOf(long id, String announced) {
+    SenderRules.@Nullable Urls urlsOf(long id, String announced) {
         String stored = configured.get(id);
         return stored == null ? null : new SenderRules.Urls(stored, urlOf(id), announced);
     }
 
     PeerUrls peers() {
-        Map<Long, String> all = new HashMap<>(guests);
-        all.putAll(configured);
-        all.putAll(detours);
-        return new PeerUrls(self, all, guests.keySet(), detours.keySet());
+        if (peers == null) {
+            Map<Long, String> all = new HashMap<>(guests);
+            all.putAll(configured);
+            all.putAll(detours);
+            peers = new PeerUrls(self, all, guests.keySet(), detours.keySet());
+        }
+        return peers;
     }
 }

@@ -41,21 +41,9 @@ record PeerLinkContext(long peer, PeerUrl url, PeerDialer dialer, TransportLimit
     String refusal(PeerExchange.Response response) {
         String cause = response.header(PeerPaths.REFUSAL);
         if (isConfigured.getAsBoolean()) {
-            notifyMember(cause);
+            PeerRejection.notifyMember(view, peer, cause);
         }
         return "HTTP status " + response.status() + (isValidCode(cause) ? " " + cause + PeerRejection.advice(cause) : "");
-    }
-
-    private void notifyMember(String cause) {
-        if (PeerRejection.MEMBER_REMOVED.code().equals(cause)) {
-            view.removed(peer);
-        } else if (PeerRejection.DATA_MISSING.code().equals(cause)) {
-            view.dataMissing(peer);
-        } else if (PeerRejection.DATA_ROLLED_BACK.code().equals(cause)) {
-            view.dataRolledBack(peer);
-        } else if (PeerRejection.DUPLICATE_MEMBER.code().equals(cause)) {
-            view.duplicated(peer);
-        }
     }
 
     /// The error code of a rejected request.

@@ -72,6 +72,19 @@ enum PeerRejection {
         return Stream.of(values()).filter(r -> r.code().equals(code)).findFirst().map(r -> "; " + r.next).orElse("");
     }
 
+    /// Passes the rejection of a handshake by a configured peer to this member, if it concerns the member itself.
+    static void notifyMember(ClusterView view, long peer, String code) {
+        if (MEMBER_REMOVED.code().equals(code)) {
+            view.removed(peer);
+        } else if (DATA_MISSING.code().equals(code)) {
+            view.dataMissing(peer);
+        } else if (DATA_ROLLED_BACK.code().equals(code)) {
+            view.dataRolledBack(peer);
+        } else if (DUPLICATE_MEMBER.code().equals(code)) {
+            view.duplicated(peer);
+        }
+    }
+
     Problem problem(String detail) {
         return Problem.of(status, code(), detail, null, next);
     }

@@ -1,6 +1,5 @@
 package dev.raftd.server.transport;
 
-import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.net.EventLoops;
 import dev.raftd.server.net.ListenerTls;
 import dev.raftd.server.net.Listeners;
@@ -21,7 +20,6 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -46,9 +44,8 @@ final class PeerServer {
     /// @param heard    called when data arrives from a peer
     /// @param links    returns the link that keeps the evidence about a peer; null if there is none
     /// @param lookup   looks up unknown senders that do not tell their URL
-    /// @param guests   receives the id and the URL of each accepted sender
-    record SenderChecks(KnownPeers known, PeerNotices notices, LongConsumer accepted, LongConsumer heard,
-            LongFunction<@Nullable PeerLink> links, UnknownPeerLookup lookup, BiConsumer<Long, String> guests, SenderAddresses addresses) {}
+    record SenderChecks(SenderAdmission admission, PeerNotices notices, LongConsumer accepted, LongConsumer heard,
+            LongFunction<@Nullable PeerLink> links, UnknownPeerLookup lookup) {}
 
     /// The reason for refusing clear text at an address that needs TLS.
     static final String NEEDS_TLS = "needs_tls";

@@ -1,18 +1,15 @@
 package dev.raftd.server.transport;
 
 import dev.raftd.MemberIds;
-import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.incarnation.Occupant;
-import dev.raftd.server.incarnation.SenderRules;
 import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.replica.AddressKeeper;
 import java.io.IOException;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Applies the [SenderRules] to handshakes, and keeps the resulting detours. Thread-safe.
+/// Asks the other members where they run, and keeps the detours. Thread-safe.
 ///
 /// @param directory guarded by itself
 /// @param changed   called with that lock after the URL of a peer has changed
@@ -20,16 +17,6 @@ record SenderAddresses(TransportConfig config, PeerDialer dialer, PeerDirectory 
         Runnable changed) implements AddressKeeper.Network {
     private static final Logger LOG = LoggerFactory.getLogger(SenderAddresses.class);
     private static final int REQUEST_MILLIS = 2_000;
-
-    /// Null if the sender needs no [#admit].
-    @Nullable
-    SenderRules rulesFor(Handshake h, @Nullable Incarnation known, boolean isKnownOpen) {
-        synchronized (directory) {
-            SenderRules.Urls urls = directory.urlsOf(h.from(), h.url());
-            SenderRules rules = urls == null ? null : new SenderRules(h.clusterId(), h.from(), h.incarnation(), known, isKnownOpen, urls);
-            return rules != null && rules.needsOccupants() ? rules : null;
-        }
-    }
 
     @Override
     public Occupant occupant(String url) {

@@ -5,7 +5,7 @@
 ///     PeerDialer ─> PeerSocket ─> PeerExchange (streams, snapshots, notices, hashes, echoes) or ForwardingClient (calls of clients)
 ///     PeerServer ─> ProtocolSelector ── calls that a member forwards ──> ForwardedConnections: the client port's handlers for them
 ///                     v
-///                   PeerConnection ─> Handshake ─> FrameReader ─> PeerMessageCheck ─> MessageReceiver.received
+///                   PeerConnection ─> SenderAdmission ─> FrameReader ─> PeerMessageCheck ─> MessageReceiver.received
 ///                                          └──── SnapshotReceiver (virtual thread) ─> Snapshots ─> MessageReceiver.received
 ///
 ///     frame     = check byte of the length (1 byte), length (3 bytes), CRC32C of the payload (4 bytes), payload; big-endian

@@ -1,0 +1,93 @@
+package dev.raftd.server.transport;
+
+import dev.raftd.MemberIds;
+import dev.raftd.server.incarnation.KnownPeers.HandshakeVerdict;
+import dev.raftd.server.incarnation.KnownPeers;
+import dev.raftd.server.incarnation.SenderRules;
+import dev.raftd.server.transport.Handshake.HandshakeRefusal;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether this member accepts a handshake, for the peer port and for the simulations. Thread-safe.
+///
+/// @param directory guarded by itself
+/// @param addresses decides where a sender runs
+/// @param hasStream whether a stream of messages from a peer is open
+/// @param guests    receives the id and the URL of each accepted sender
+@NullMarked
+record SenderAdmission(TransportConfig config, KnownPeers known, ClusterView view, PeerDirectory directory,
+        Function<SenderRules, SenderRules.Verdict> addresses, LongPredicate hasStream, BiConsumer<Long, String> guests) {
+    /// Returns null if the sender is accepted; its incarnation is then durable. Blocks on the disk and on other members.
+    ///
+    /// @param host the authority of the URL that the sender has dialed
+    @Nullable
+    HandshakeRefusal admit(Handshake h, PeerUrls peers, String host) {
+        HandshakeVerdict verdict = known.check(h.from(), h.history(), h.known());
+        if (h.clusterId().equals(config.clusterId()) && h.to() == config.id()) {
+            noteOwnUrl(peers.ownUrl(), host);
+            if (verdict == HandshakeVerdict.OWN_DATA_MISSING) {
+                view.knownWithOtherDirectory(h.from());
+            }
+        }
+        HandshakeRefusal refusal = h.refusal(config, peers, view, known);
+        if (refusal == null && verdict == HandshakeVerdict.ACCEPTED) {
+            refusal = checkAddress(h);
+        }
+        if (refusal == null) {
+            refusal = verdict == HandshakeVerdict.ACCEPTED && known.isStored(h.from(), h.incarnation()) ? null : checkAndStore(h);
+        }
+        if (refusal == null) {
+            guests.accept(h.from(), h.url());
+        }
+        return refusal;
+    }
+
+    private void noteOwnUrl(String storedUrl, String host) {
+        Predicate<String> isDialed = url -> Stream.ofNullable(PeerUrl.parse(url)).map(PeerUrl::authority).anyMatch(host::equals);
+        String announcedUrl = view.address().announced(storedUrl);
+        if (!announcedUrl.equals(storedUrl) && isDialed.test(storedUrl) && !isDialed.test(announcedUrl)) {
+            view.address().reachedAt(storedUrl);
+        }
+    }
+
+    /// Keeps a second process of a member from being stored as its successor.
+    private @Nullable HandshakeRefusal checkAddress(Handshake h) {
+        SenderRules.Urls urls;
+        synchronized (directory) {
+            urls = directory.urlsOf(h.from(), h.url());
+        }
+        if (urls == null) {
+            return null;
+        }
+        SenderRules rules = new SenderRules(h.clusterId(), h.from(), h.incarnation(), known.of(h.from()), hasStream.test(h.from()), urls);
+        String place = MemberIds.member(h.from()) + " at " + urls.current();
+        return switch (rules.needsOccupants() ? addresses.apply(rules) : SenderRules.Verdict.AT_STORED_URL) {
+            case AT_STORED_URL, AT_ANNOUNCED_URL -> null;
+            case UNDECIDED -> new HandshakeRefusal(PeerRejection.UNAVAILABLE, "another process may still be " + place);
+            case DUPLICATE -> new HandshakeRefusal(PeerRejection.DUPLICATE_MEMBER, "another process is " + place);
+        };
+    }
+
+    private @Nullable HandshakeRefusal checkAndStore(Handshake h) {
+        String sender = MemberIds.member(h.from());
+        String self = MemberIds.member(h.to());
+        return switch (known.checkAndStore(h.from(), h.history(), h.known(), view::isRemoved)) {
+            case ACCEPTED -> null;
+            case SENDER_DATA_MISSING -> new HandshakeRefusal(PeerRejection.DATA_MISSING,
+                    sender + " used a different data directory when " + self + " last heard from it");
+            case SENDER_DATA_ROLLED_BACK -> new HandshakeRefusal(PeerRejection.DATA_ROLLED_BACK,
+                    "the data directory of " + sender + " is older than it was when " + self + " last heard from it");
+            // Any client could make this claim, so this member keeps running. It stops only if the peer rejects one of its outgoing
+            // connections for this reason.
+            case OWN_DATA_MISSING, OWN_DATA_ROLLED_BACK -> new HandshakeRefusal(PeerRejection.RECEIVER_LOST_DATA,
+                    sender + " remembers a different data directory for " + self + ", or a newer state of it");
+            case TOO_MANY -> new HandshakeRefusal(PeerRejection.UNAVAILABLE,
+                    "this member already knows " + KnownPeers.MEMBERS_MAX + " other members, which is the limit");
+        };
+    }
+}
