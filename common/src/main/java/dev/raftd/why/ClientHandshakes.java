@@ -2,6 +2,7 @@ package dev.raftd.why;
 
 import dev.raftd.MemberIds;
 import dev.raftd.why.ClusterEvidence.SilentMember;
+import dev.raftd.why.ClusterEvidence.SilentMember.Explanation;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,10 +14,11 @@ final class ClientHandshakes {
     static Diagnosis addTo(Diagnosis diagnosis, List<SilentMember> silent) {
         List<Cause> causes = new ArrayList<>(diagnosis.causes());
         for (SilentMember member : silent) {
-            if (member.how() == SilentMember.FailureKind.TLS) {
+            Explanation failure = member.explanation();
+            if (failure != null && failure.code() == CauseCode.CLIENT_REFUSED) {
                 int position = (int) causes.stream().takeWhile(cause -> !isGuessAbout(member, cause)).count();
                 causes.removeIf(cause -> isGuessAbout(member, cause));
-                causes.add(position, cause(member));
+                causes.add(position, cause(member, failure));
             }
         }
         return diagnosis.withCauses(diagnosis.healthy(), causes);
@@ -26,11 +28,9 @@ final class ClientHandshakes {
         return cause.member() == member.id() && cause.code() == CauseCode.CLIENT_PORT_SILENT;
     }
 
-    private static Cause cause(SilentMember member) {
-        int next = member.detail().lastIndexOf("; ");
-        String reason = next < 0 ? member.detail() : member.detail().substring(0, next);
+    private static Cause cause(SilentMember member, Explanation failure) {
         return new Cause(CauseCode.CLIENT_REFUSED, member.id(),
-                MemberIds.member(member.id()) + " is running, but raftctl cannot use " + member.url() + ": " + reason,
-                next < 0 ? CauseCode.CLIENT_REFUSED.next() : member.detail().substring(next + 2), List.of(), 0);
+                MemberIds.member(member.id()) + " is running, but raftctl cannot use " + member.url() + ": " + failure.sentence(),
+                failure.next(), List.of(), 0);
     }
 }

@@ -1,5 +1,6 @@
 package dev.raftd.why;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.raftd.api.Evidence;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,31 @@ public record ClusterEvidence(List<Evidence> evidence, List<SilentMember> silent
     ///
     /// @param id  0 if it is unknown which member has this URL
     /// @param url null if the member has not announced one
-    public record SilentMember(long id, @Nullable String url, FailureKind how, String detail) {
+    /// @param explanation null unless the member waits, or the TLS handshake has failed
+    public record SilentMember(long id, @Nullable String url, FailureKind how, String detail,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Explanation explanation) {
+        public SilentMember {
+            explanation = explanation == null ? olderExplanation(how, detail) : explanation;
+        }
+
+        public SilentMember(long id, @Nullable String url, FailureKind how, String detail) {
+            this(id, url, how, detail, null);
+        }
+
+        /// Release 0.5.0 and its bundles have only the detail: `REASON; NEXT` for TLS, and `CODE: REASON` for a member that waits.
+        private static @Nullable Explanation olderExplanation(FailureKind how, String detail) {
+            if (how == FailureKind.TLS) {
+                int end = detail.lastIndexOf("; ");
+                return new Explanation(CauseCode.CLIENT_REFUSED, end < 0 ? detail : detail.substring(0, end),
+                        end < 0 ? CauseCode.CLIENT_REFUSED.next() : detail.substring(end + 2));
+            }
+            int end = detail.indexOf(": ");
+            return end < 0 ? null : WaitingMembers.explanation(detail.substring(0, end), detail.substring(end + 2));
+        }
+
+        /// Why a member that is running gave no evidence.
+        public record Explanation(CauseCode code, String sentence, String next) {}
+
         /// How the request failed.
         public enum FailureKind {
             /// The machine rejected the connection: no process listens on the port.
@@ -38,7 +63,7 @@ public record ClusterEvidence(List<Evidence> evidence, List<SilentMember> silent
             NO_URL,
             /// The response was not evidence, for example because the member runs an older version.
             OTHER,
-            /// The member is running, but raftctl has no TLS connection to it. The detail is the reason, a semicolon, and the next step.
+            /// The member is running, but raftctl has no TLS connection to it.
             TLS
         }
     }

@@ -1,28 +1,34 @@
 package dev.raftd.why;
 
 import dev.raftd.why.ClusterEvidence.SilentMember;
+import dev.raftd.why.ClusterEvidence.SilentMember.Explanation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Members that wait to repair themselves, or import the source of a copy. They have no evidence, and reject the request with a cause code
 /// and the reason.
 public final class WaitingMembers {
-    private static final String SEPARATOR = ": ";
+    private static final Set<CauseCode> CODES = Set.of(CauseCode.MAJORITY_LOST, CauseCode.REPAIR_WAITING, CauseCode.IMPORTING);
 
     private WaitingMembers() {}
 
-    /// Whether a member that rejects a request with this error code is waiting. Its detail as a [SilentMember] is then `CODE: REASON`.
+    /// Whether a member that rejects a request with this error code is waiting.
     public static boolean isWaiting(String code) {
-        return code.equals(CauseCode.MAJORITY_LOST.toString()) || code.equals(CauseCode.REPAIR_WAITING.toString())
-                || code.equals(CauseCode.IMPORTING.toString());
+        return explanation(code, "") != null;
+    }
+
+    /// Why a member that rejects a request with this error code and this detail is waiting; null if it is not.
+    public static @Nullable Explanation explanation(String code, String detail) {
+        return CauseCode.of(code).filter(CODES::contains).map(known -> new Explanation(known, detail, known.next())).orElse(null);
     }
 
     private static Stream<Cause> causes(List<SilentMember> silent, CauseCode code) {
-        String prefix = code + SEPARATOR;
-        return silent.stream().filter(member -> member.detail().startsWith(prefix))
-                .map(member -> Cause.of(code, code == CauseCode.MAJORITY_LOST ? 0 : member.id(), member.detail().substring(prefix.length()),
-                        member.url() + ": the member waits and serves no requests"));
+        return silent.stream().flatMap(member -> Stream.ofNullable(member.explanation()).filter(own -> own.code() == code)
+                .map(own -> Cause.of(code, code == CauseCode.MAJORITY_LOST ? 0 : member.id(), own.sentence(),
+                        member.url() + ": the member waits and serves no requests")));
     }
 
     /// An import comes first, because the other members wait for it.
@@ -51,7 +57,7 @@ public final class WaitingMembers {
         if (all.isEmpty() && waiting.isEmpty()) {
             return diagnosis;
         }
-        List<Long> explained = silent.stream().filter(member -> isWaiting(member.detail().replaceFirst("(?s): .*", "")))
+        List<Long> explained = silent.stream().filter(member -> member.explanation() != null && CODES.contains(member.explanation().code()))
                 .map(SilentMember::id).toList();
         diagnosis.causes().stream().filter(cause -> cause.member() == 0 || !explained.contains(cause.member())).forEach(all::add);
         // the silent members cannot have a leader of their own if they have lost their data

@@ -2,6 +2,7 @@ package dev.raftd.why;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.ApiJson;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,25 @@ class WaitingMembersTest {
         assertThat(diagnosis.causes()).extracting(Cause::code).containsExactly(CauseCode.REPAIR_WAITING);
         assertThat(diagnosis.first().member()).isEqualTo(2);
         assertThat(diagnosis.first().toString()).contains("the limit is reached");
+    }
+
+    @Test
+    void theExplanationCountsAndNotTheWordsOfTheDetail() {
+        SilentMember member = new SilentMember(0, "http://client1", SilentMember.FailureKind.OTHER, "importing: other words",
+                WaitingMembers.explanation("repair_waiting", "no data"));
+        Cause cause = WaitingMembers.alone(List.of(member)).first();
+        assertThat(cause.code()).isEqualTo(CauseCode.REPAIR_WAITING);
+        assertThat(cause.sentence()).isEqualTo("no data");
+    }
+
+    @Test
+    void theJsonOfEarlierReleasesGivesTheSameExplanation() throws Exception {
+        String json = "{\"id\":2,\"url\":\"https://client2\",\"how\":\"TLS\",\"detail\":\"unknown authority; pass --cacert\"}";
+        SilentMember member = ApiJson.lenient().readValue(json, SilentMember.class);
+        assertThat(member.explanation())
+                .isEqualTo(new SilentMember.Explanation(CauseCode.CLIENT_REFUSED, "unknown authority", "pass --cacert"));
+        assertThat(ApiJson.lenient().readValue(ApiJson.lenient().writeValueAsString(member), SilentMember.class)).isEqualTo(member);
+        assertThat(ApiJson.lenient().writeValueAsString(silent(2, "no_leader: try again"))).doesNotContain("explanation");
     }
 
     @Test

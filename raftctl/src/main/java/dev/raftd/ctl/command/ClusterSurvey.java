@@ -16,6 +16,7 @@ import dev.raftd.why.CauseCode;
 import dev.raftd.why.ClusterEvidence;
 import dev.raftd.why.ClusterEvidence.ForeignMember;
 import dev.raftd.why.ClusterEvidence.SilentMember;
+import dev.raftd.why.ClusterEvidence.SilentMember.Explanation;
 import dev.raftd.why.ClusterEvidence.SilentMember.FailureKind;
 import dev.raftd.why.ReportedLeader;
 import dev.raftd.why.WaitingMembers;
@@ -93,10 +94,8 @@ final class ClusterSurvey {
     ClusterEvidence collectOrWaiting() throws CommandException {
         askAll();
         if (evidenceById().isEmpty() && asked.stream().anyMatch(endpoint -> waitingProblem(endpoint) != null)) {
-            return new ClusterEvidence(List.of(), asked.stream().filter(attempts::containsKey).map(endpoint -> {
-                Attempt<Evidence> attempt = Objects.requireNonNull(attempts.get(endpoint));
-                return new SilentMember(0, endpoint.url(), failureKind(attempt), reason(endpoint, attempt));
-            }).toList());
+            return new ClusterEvidence(List.of(), asked.stream().filter(attempts::containsKey)
+                    .map(endpoint -> silentMember(0, endpoint, Objects.requireNonNull(attempts.get(endpoint)))).toList());
         }
         return evidence();
     }
@@ -336,8 +335,17 @@ final class ClusterSurvey {
         if (attempt == null) {
             return new SilentMember(member.id(), endpoint.url(), FailureKind.OTHER, "the time ran out before it was asked; list it in -e");
         }
-        String next = attempt instanceof Attempt.TlsFailed<Evidence> failed ? "; " + failed.next() : "";
-        return new SilentMember(member.id(), endpoint.url(), failureKind(attempt), reason(endpoint, attempt) + next);
+        return silentMember(member.id(), endpoint, attempt);
+    }
+
+    private SilentMember silentMember(long id, Endpoint endpoint, Attempt<Evidence> attempt) {
+        if (attempt instanceof Attempt.TlsFailed<Evidence> failed) {
+            return new SilentMember(id, endpoint.url(), FailureKind.TLS, failed.reason() + "; " + failed.next(),
+                    new Explanation(CauseCode.CLIENT_REFUSED, failed.reason(), failed.next()));
+        }
+        Problem waiting = waitingProblem(endpoint);
+        return new SilentMember(id, endpoint.url(), failureKind(attempt), reason(endpoint, attempt),
+                waiting == null ? null : WaitingMembers.explanation(waiting.code(), waiting.detail()));
     }
 
     /// An endpoint from `-e` on the machine of a member that has not announced a client URL. Its response shows whether the machine is up.
