@@ -21,9 +21,13 @@ public record IncidentsResponse(long id, List<Incident> incidents, List<LoadSamp
     /// @param detail   a description; at the end of a problem, it starts with `ended after`
     /// @param detailWithKeys the description with the prefixes and keys that it concerns; null if there are none, or they are hidden. `detail`
     ///                       never has them, because earlier releases of raftctl copy it into bundles
+    /// @param endedAfterSeconds how long the problem lasted; null unless this incident marks its end
     @JsonInclude(JsonInclude.Include.NON_NULL)
-    public record Incident(long atMillis, String code, long member, String detail, @Nullable String detailWithKeys) {
-        private static final String ENDED_PREFIX = "ended after ";
+    public record Incident(long atMillis, String code, long member, String detail, @Nullable String detailWithKeys,
+            @Nullable Long endedAfterSeconds) {
+        public Incident(long atMillis, String code, long member, String detail, @Nullable String detailWithKeys) {
+            this(atMillis, code, member, detail, detailWithKeys, null);
+        }
 
         /// An incident that concerns no key.
         public Incident(long atMillis, String code, long member, String detail) {
@@ -35,18 +39,21 @@ public record IncidentsResponse(long id, List<Incident> incidents, List<LoadSamp
             return detailWithKeys == null ? this : new Incident(atMillis, code, member, withKeys ? detailWithKeys : detail);
         }
 
+        @SuppressWarnings("deprecation") // deprecated only for other programs
         public Incident {
             Objects.requireNonNull(code);
             Objects.requireNonNull(detail);
+            endedAfterSeconds = endedAfterSeconds != null ? endedAfterSeconds : OlderSentences.endedAfterSeconds(detail);
         }
 
         /// Creates the incident that marks the end of this problem.
         public Incident ended(long nowMillis) {
-            return new Incident(nowMillis, code, member, ENDED_PREFIX + (nowMillis - atMillis) / 1_000 + " s");
+            long seconds = (nowMillis - atMillis) / 1_000;
+            return new Incident(nowMillis, code, member, "ended after " + seconds + " s", null, seconds);
         }
 
         public boolean endsProblem() {
-            return detail.startsWith(ENDED_PREFIX);
+            return endedAfterSeconds != null;
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.raftd.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import org.jspecify.annotations.Nullable;
@@ -12,9 +13,25 @@ import org.jspecify.annotations.Nullable;
 /// @param outcome   whether a write was applied; null for requests that change nothing
 /// @param next      the next safe step
 /// @param requestId identifies the request in the member's log
+/// @param denial    what the caller lacks; null unless the code is `permission_denied`, and from members of 0.5.0 and earlier
 public record Problem(@JsonUnwrapped ProblemType kind, int status, String code, String detail, @Nullable Outcome outcome, String next,
-        String requestId) {
+        String requestId, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Denial denial) {
     public static final String MEDIA_TYPE = "application/problem+json";
+
+    /// A problem without a denial.
+    public Problem(ProblemType kind, int status, String code, String detail, @Nullable Outcome outcome, String next, String requestId) {
+        this(kind, status, code, detail, outcome, next, requestId, null);
+    }
+
+    /// Why a caller was denied. Names and keys that are long or need escapes are left out.
+    ///
+    /// @param keys null unless a permission on one key or range is missing
+    public record Denial(@Nullable String user, boolean unknownUser, boolean needsRoot, @Nullable DeniedKeys keys) {}
+
+    /// @param access `read` or `write`
+    /// @param key    the key, or the start of the range; empty for the smallest key
+    /// @param end    the end of the range; empty if it has none, and null for one key
+    public record DeniedKeys(String access, String key, @Nullable String end) {}
 
     /// @param uri   a URI reference derived from the code
     /// @param title the code as words
@@ -46,7 +63,11 @@ public record Problem(@JsonUnwrapped ProblemType kind, int status, String code, 
     }
 
     private Problem withRequestId(String id) {
-        return new Problem(kind, status, code, detail, outcome, next, id);
+        return new Problem(kind, status, code, detail, outcome, next, id, denial);
+    }
+
+    public Problem withDenial(@Nullable Denial lacking) {
+        return new Problem(kind, status, code, detail, outcome, next, requestId, lacking);
     }
 
     /// @deprecated Pass a [ProblemType].

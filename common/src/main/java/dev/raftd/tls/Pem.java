@@ -55,10 +55,10 @@ public final class Pem {
         }
         requireWellFormed(file);
         if (all.isEmpty() && new String(file, StandardCharsets.ISO_8859_1).contains("-----BEGIN ")) {
-            throw new PemException("has only blocks that are commented out or indented; start a line with -----BEGIN");
+            throw new PemException("has only blocks that are commented out or indented", "start a line with -----BEGIN");
         }
         String content = file.length == 0 ? "is empty" : all.isEmpty() ? "is not in PEM format" : "holds a " + all.getFirst().label();
-        throw new PemException(content + "; name a PEM file with a " + kind);
+        throw new PemException(content, "name a PEM file with a " + kind);
     }
 
     /// Requires that a file has no block that the other methods skip as malformed.
@@ -118,8 +118,8 @@ public final class Pem {
             }
             return certificate;
         } catch (GeneralSecurityException e) {
-            throw new PemException("has a certificate at line " + block.line() + " that cannot be read: " + Certificates.reason(e)
-                    + "; copy it again, or issue it again");
+            throw new PemException("has a certificate at line " + block.line() + " that cannot be read: " + Certificates.reason(e),
+                    "copy it again, or issue it again");
         }
     }
 
@@ -127,10 +127,10 @@ public final class Pem {
     public static PrivateKey privateKey(byte[] file) throws PemException {
         PemBlock block = blocks(file, "PRIVATE KEY", label -> label.endsWith("PRIVATE KEY")).getFirst();
         if (block.isEncrypted()) {
-            throw new PemException("holds an encrypted key; decrypt it with 'openssl pkey -in FILE -out NEW_FILE'");
+            throw new PemException("holds an encrypted key", "decrypt it with 'openssl pkey -in FILE -out NEW_FILE'");
         }
         if (block.label().startsWith("OPENSSH")) {
-            throw new PemException("holds a key for SSH; name the key of the certificate");
+            throw new PemException("holds a key for SSH", "name the key of the certificate");
         }
         try {
             PrivateKeyInfo info = asPkcs8(ASN1Sequence.getInstance(block.der()));
@@ -142,7 +142,7 @@ public final class Pem {
             }
             return factory.generatePrivate(new PKCS8EncodedKeySpec(info.getEncoded()));
         } catch (InvalidKeySpecException e) {
-            throw new PemException("holds a key that cannot be used: " + Certificates.reason(e) + "; create an RSA or a P-256 key");
+            throw new PemException("holds a key that cannot be used: " + Certificates.reason(e), "create an RSA or a P-256 key");
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
             throw block.damaged();
         }
@@ -181,7 +181,7 @@ public final class Pem {
     private static KeyFactory keyFactory(AlgorithmIdentifier algorithm) throws GeneralSecurityException, PemException {
         String name = ALGORITHMS.get(algorithm.getAlgorithm().getId());
         if (name == null) {
-            throw new PemException("holds a key of the type " + algorithm.getAlgorithm() + "; use an RSA, ECDSA or Ed25519 key");
+            throw new PemException("holds a key of the type " + algorithm.getAlgorithm(), "use an RSA, ECDSA or Ed25519 key");
         }
         return KeyFactory.getInstance(name);
     }
@@ -205,7 +205,7 @@ public final class Pem {
                 }
             }
         } catch (GeneralSecurityException e) {
-            throw new PemException("is not a revocation list; name a CRL in PEM or DER format");
+            throw new PemException("is not a revocation list", "name a CRL in PEM or DER format");
         }
         return Set.copyOf(serials);
     }

@@ -69,8 +69,9 @@ record PemBlock(String label, int line, boolean isEncrypted, boolean isCutOff, b
     }
 
     PemException damaged() {
-        return new PemException(isCutOff
-                ? "ends within its " + label + " block; write the whole file"
-                : "has a damaged " + label + " block at line " + line + "; copy it again, with BEGIN and END on lines of their own");
+        return isCutOff
+                ? new PemException("ends within its " + label + " block", "write the whole file")
+                : new PemException("has a damaged " + label + " block at line " + line,
+                        "copy it again, with BEGIN and END on lines of their own");
     }
 }

@@ -4,7 +4,21 @@ package dev.raftd.tls;
 public final class PemException extends Exception {
     private static final long serialVersionUID = 1;
 
-    PemException(String message) {
-        super(message);
+    private final String fault;
+    private final String next;
+
+    PemException(String fault, String next) {
+        super(fault + "; " + next);
+        this.fault = fault;
+        this.next = next;
+    }
+
+    /// The message without the next step.
+    public String fault() {
+        return fault;
+    }
+
+    public String next() {
+        return next;
     }
 }

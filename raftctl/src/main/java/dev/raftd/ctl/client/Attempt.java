@@ -25,20 +25,27 @@ public sealed interface Attempt<T> {
     }
 
     /// The request did not reach the member.
-    record NotSent<T>(String reason) implements Attempt<T> {
-        static final String IN_HANDSHAKE = " in the TLS handshake";
-
-        /// Whether the member's machine accepted the connection, and the member did not answer.
-        public boolean hangsInHandshake() {
-            return reason.endsWith(IN_HANDSHAKE);
-        }
-    }
+    record NotSent<T>(String reason, Fault fault) implements Attempt<T> {}
 
     /// The request did not reach the member, because no TLS connection was established.
     record TlsFailed<T>(String reason, String next) implements Attempt<T> {}
 
     /// The request may have arrived, but there was no valid answer.
-    record Lost<T>(String reason) implements Attempt<T> {}
+    record Lost<T>(String reason, Fault fault) implements Attempt<T> {
+        Lost(String reason) {
+            this(reason, Fault.OTHER);
+        }
+    }
+
+    /// Why a request was not sent, or was lost.
+    enum Fault {
+        /// The member's machine refused the connection.
+        REFUSED,
+        /// The machine accepted the connection, and the member did not answer in time.
+        NO_ANSWER,
+        TOO_LARGE,
+        OTHER
+    }
 
     /// The request was cancelled.
     ///

@@ -87,9 +87,7 @@ final class ClientTls {
         } catch (IOException e) {
             throw new TlsException(TlsException.Source.UNREADABLE_FILE, file + " cannot be read: " + e.getMessage(), "name a PEM file");
         } catch (PemException e) {
-            String message = String.valueOf(e.getMessage());
-            int next = message.lastIndexOf("; ");
-            throw new TlsException(TlsException.Source.INVALID_FILE, file + " " + message.substring(0, next), message.substring(next + 2));
+            throw new TlsException(TlsException.Source.INVALID_FILE, file + " " + e.fault(), e.next());
         }
     }
 

@@ -152,7 +152,7 @@ public final class EtcdGateway {
                 try {
                     return cluster.gateway("kv/range", request.put("limit", Math.min(limit, pageKeys)), false);
                 } catch (RequestException e) {
-                    if (pageKeys == 1 || !GatewayErrors.isTooLarge(e.problem())) {
+                    if (pageKeys == 1 || !e.isTooLarge()) {
                         throw e;
                     }
                     pageKeys /= PAGE_DIVISOR;

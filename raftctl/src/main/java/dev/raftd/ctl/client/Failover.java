@@ -189,6 +189,8 @@ final class Failover {
     /// Collects the failures of the endpoints tried so far.
     private static final class Failures {
         private final StringBuilder reasons = new StringBuilder();
+        private String lastReason = "";
+        private boolean isTooLarge;
         private boolean hasLostAttempt;
         private boolean hasRunningAttempt;
         private boolean changesMembers;
@@ -204,10 +206,11 @@ final class Failover {
                 case Attempt.RefusedRequest<T>(Problem problem) -> addRefusal(endpoint, problem, safety);
                 case Attempt.Cancelled<T>(boolean sent, boolean _) ->
                     throw RequestException.interrupted((sent || mayBeApplied()) && safety != Safety.READ);
-                case Attempt.NotSent<T>(String reason) -> add(endpoint, reason);
+                case Attempt.NotSent<T>(String reason, Attempt.Fault _) -> add(endpoint, reason);
                 case Attempt.TlsFailed<T>(String reason, String next) -> addTlsFailure(endpoint, reason, next);
-                case Attempt.Lost<T>(String reason) -> {
+                case Attempt.Lost<T>(String reason, Attempt.Fault fault) -> {
                     hasLostAttempt = true;
+                    isTooLarge |= fault == Attempt.Fault.TOO_LARGE;
                     add(endpoint, reason);
                     if (safety == Safety.WRITE) {
                         throw outcomeUnknown();
@@ -223,6 +226,7 @@ final class Failover {
 
         void add(Endpoint endpoint, String reason) {
             reasons.append(reasons.isEmpty() ? "" : ", ").append(endpoint).append(": ").append(reason);
+            lastReason = reason;
         }
 
         void addTlsFailure(Endpoint endpoint, String reason, String next) {
@@ -259,9 +263,10 @@ final class Failover {
         }
 
         RequestException unreachable() {
-            return tlsNext == null
+            RequestException failure = tlsNext == null
                     ? RequestException.unreachable("no endpoint answered: " + reasons)
                     : RequestException.tlsFailed(reasons.toString(), tlsNext);
+            return failure.unanswered(lastReason, isTooLarge);
         }
     }
 }

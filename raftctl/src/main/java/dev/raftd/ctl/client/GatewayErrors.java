@@ -2,6 +2,7 @@ package dev.raftd.ctl.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.OlderSentences;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.Problem;
 import java.util.Map;
@@ -14,9 +15,6 @@ final class GatewayErrors {
     /// Starts the errors that etcd does not have.
     private static final String OWN_PREFIX = "raftd: ";
     private static final String READ_ONLY_COPY = "this cluster is a read-only copy of another one";
-    /// The calls that a copy has not sent to its source.
-    private static final Set<String> SOURCE_UNAVAILABLE = Set.of("this copy cannot confirm a linearizable read",
-            "this copy cannot forward the call");
     private static final int RESOURCE_EXHAUSTED = 8;
     private static final int UNAVAILABLE = 14;
     /// gRPC's InvalidArgument, NotFound, PermissionDenied, FailedPrecondition, OutOfRange and Unauthenticated: nothing was applied.
@@ -46,6 +44,7 @@ final class GatewayErrors {
     private GatewayErrors() {}
 
     /// Null if the body is not an error of the gateway.
+    @SuppressWarnings("deprecation") // deprecated only for other programs
     static @Nullable Problem problem(int status, JsonNode body, boolean write) {
         if (!body.path("code").isInt() || !body.path("message").isTextual()) {
             return null;
@@ -53,11 +52,12 @@ final class GatewayErrors {
         int grpcCode = body.path("code").asInt();
         String message = body.path("message").asText();
         Outcome refused = write ? Outcome.NOT_APPLIED : null;
-        if (message.startsWith(OWN_PREFIX + READ_ONLY_COPY)) {
+        String ownCode = body.path("raftdCode").asText(String.valueOf(OlderSentences.refusalOfCopy(message)));
+        if (ownCode.equals(ErrorCode.READ_ONLY_COPY.toString())) {
             return refusal(status, ErrorCode.READ_ONLY_COPY, READ_ONLY_COPY, refused);
         }
-        if (SOURCE_UNAVAILABLE.stream().anyMatch(start -> message.startsWith(OWN_PREFIX + start))) {
-            return refusal(status, ErrorCode.SOURCE_UNAVAILABLE, message.substring(OWN_PREFIX.length()), refused);
+        if (ownCode.equals(ErrorCode.SOURCE_UNAVAILABLE.toString())) {
+            return refusal(status, ErrorCode.SOURCE_UNAVAILABLE, message.replaceFirst("^" + OWN_PREFIX, ""), refused);
         }
         String detail = message.startsWith(PREFIX) ? message.substring(PREFIX.length()) : message;
         boolean isRejected = REJECTED.containsKey(detail) || REJECTIONS.contains(grpcCode);
@@ -74,10 +74,5 @@ final class GatewayErrors {
 
     private static Problem refusal(int status, ErrorCode code, String detail, @Nullable Outcome outcome) {
         return Problem.of(status, code.toString(), detail, outcome, code.next());
-    }
-
-    /// Whether the member or this client has refused a response because of its size.
-    static boolean isTooLarge(Problem problem) {
-        return problem.code().equals(ErrorCode.RESULT_TOO_LARGE.toString()) || problem.detail().contains(MemberConnections.TOO_LARGE);
     }
 }

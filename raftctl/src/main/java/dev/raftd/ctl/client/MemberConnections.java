@@ -9,6 +9,7 @@ import dev.raftd.api.Paths;
 import dev.raftd.api.Problem;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.time.Duration;
@@ -33,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 /// HTTP connections to any number of members, kept alive between requests.
 public final class MemberConnections implements AutoCloseable {
     static final int ANSWER_BYTES_MAX = 64 << 20;
-    static final String TOO_LARGE = "the answer is larger than " + ANSWER_BYTES_MAX + " bytes";
     /// Long, because a member may have to write the file before it can send it.
     private static final Duration DOWNLOAD_IDLE_TIMEOUT = Duration.ofSeconds(90);
     /// Members send data on an idle stream every ten seconds.
@@ -57,6 +57,14 @@ public final class MemberConnections implements AutoCloseable {
     private @Nullable SecureClient secureClient;
 
     private record SecureClient(ClientTls tls, OkHttpClient client) {}
+
+    private static final class TooLargeException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        TooLargeException() {
+            super("the answer is larger than " + ANSWER_BYTES_MAX + " bytes");
+        }
+    }
 
     /// Tracks whether any byte of a request was written. If none was, the request certainly had no effect.
     private static final class CallTracker extends EventListener {
@@ -217,10 +225,15 @@ public final class MemberConnections implements AutoCloseable {
                 return new Attempt.TlsFailed<>(tls.reason(), tls.next());
             }
             String reason = FailureReasons.of(e, timeout);
-            boolean hangs = tracker.connected && e instanceof InterruptedIOException;
+            Attempt.Fault fault = switch (e) {
+                case ConnectException _ -> Attempt.Fault.REFUSED;
+                case InterruptedIOException _ when tracker.connected -> Attempt.Fault.NO_ANSWER;
+                case TooLargeException _ -> Attempt.Fault.TOO_LARGE;
+                default -> Attempt.Fault.OTHER;
+            };
             return tracker.sent
-                    ? new Attempt.Lost<>(reason)
-                    : new Attempt.NotSent<>(hangs ? reason + Attempt.NotSent.IN_HANDSHAKE : reason);
+                    ? new Attempt.Lost<>(reason, fault)
+                    : new Attempt.NotSent<>(fault == Attempt.Fault.NO_ANSWER ? reason + " in the TLS handshake" : reason, fault);
         } finally {
             calls.remove(call);
         }
@@ -304,7 +317,7 @@ public final class MemberConnections implements AutoCloseable {
     private static byte[] readBody(Response response) throws IOException {
         BufferedSource source = response.body().source();
         if (source.request(ANSWER_BYTES_MAX + 1L)) {
-            throw new IOException(TOO_LARGE);
+            throw new TooLargeException();
         }
         return source.readByteArray();
     }

@@ -24,11 +24,33 @@ public final class RequestException extends Exception {
 
     private final RequestFailure kind;
     private final transient Problem problem;
+    private final String reason;
+    private final boolean isTooLarge;
 
     private RequestException(RequestFailure kind, Problem problem) {
+        this(kind, problem, problem.detail(), problem.code().equals(ErrorCode.RESULT_TOO_LARGE.toString()));
+    }
+
+    private RequestException(RequestFailure kind, Problem problem, String reason, boolean isTooLarge) {
         super(problem.code() + ": " + problem.detail());
         this.kind = kind;
         this.problem = problem;
+        this.reason = reason;
+        this.isTooLarge = isTooLarge;
+    }
+
+    RequestException unanswered(String lastReason, boolean wasTooLarge) {
+        return new RequestException(kind, problem, lastReason, wasTooLarge);
+    }
+
+    /// Why the last endpoint did not answer, without its URL; or else the problem's detail.
+    public String reason() {
+        return reason;
+    }
+
+    /// Whether the member or this client has refused a response because of its size.
+    boolean isTooLarge() {
+        return isTooLarge;
     }
 
     static RequestException refused(Problem problem) {
@@ -65,7 +87,8 @@ public final class RequestException extends Exception {
     /// The same failure with another description and next step.
     public RequestException reworded(String detail, String next) {
         return new RequestException(kind,
-                new Problem(problem.kind(), problem.status(), problem.code(), detail, problem.outcome(), next, problem.requestId()));
+                new Problem(problem.kind(), problem.status(), problem.code(), detail, problem.outcome(), next, problem.requestId(),
+                        problem.denial()));
     }
 
     public boolean is(ErrorCode code) {

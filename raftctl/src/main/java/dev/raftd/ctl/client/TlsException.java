@@ -5,8 +5,6 @@ import java.io.IOException;
 /// A TLS connection was not established, so no request reached the member.
 public final class TlsException extends IOException {
     private static final long serialVersionUID = 1L;
-    /// The start of the reason for a failed handshake.
-    public static final String PREFIX = "TLS failed: ";
 
     public enum Source {
         UNREADABLE_FILE,
@@ -24,7 +22,7 @@ public final class TlsException extends IOException {
     }
 
     static TlsException handshake(String reason, String next) {
-        return new TlsException(Source.HANDSHAKE, PREFIX + reason, next);
+        return new TlsException(Source.HANDSHAKE, "TLS failed: " + reason, next);
     }
 
     public Source source() {

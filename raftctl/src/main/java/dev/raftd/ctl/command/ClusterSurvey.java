@@ -371,10 +371,10 @@ final class ClusterSurvey {
 
     private static FailureKind failureKind(Attempt<Evidence> attempt) {
         return switch (attempt) {
-            case Attempt.NotSent<Evidence> failed when failed.hangsInHandshake() -> FailureKind.NO_ANSWER;
-            case Attempt.NotSent<Evidence>(String reason) ->
-                reason.equals("connection refused") ? FailureKind.REFUSED : FailureKind.UNREACHABLE;
-            case Attempt.Lost<Evidence>(String reason) -> reason.startsWith("no answer") ? FailureKind.NO_ANSWER : FailureKind.OTHER;
+            case Attempt.NotSent<Evidence> failed when failed.fault() == Attempt.Fault.NO_ANSWER -> FailureKind.NO_ANSWER;
+            case Attempt.NotSent<Evidence> failed ->
+                failed.fault() == Attempt.Fault.REFUSED ? FailureKind.REFUSED : FailureKind.UNREACHABLE;
+            case Attempt.Lost<Evidence> lost -> lost.fault() == Attempt.Fault.NO_ANSWER ? FailureKind.NO_ANSWER : FailureKind.OTHER;
             case Attempt.Cancelled<Evidence> cancelled -> cancelled.connected() ? FailureKind.NO_ANSWER : FailureKind.UNREACHABLE;
             case Attempt.Answered<Evidence> _,Attempt.RefusedRequest<Evidence> _ -> FailureKind.OTHER;
             case Attempt.TlsFailed<Evidence> _ -> FailureKind.TLS;
@@ -383,9 +383,9 @@ final class ClusterSurvey {
 
     private String reason(Endpoint endpoint, Attempt<Evidence> attempt) {
         return switch (attempt) {
-            case Attempt.NotSent<Evidence>(String reason) -> reason;
+            case Attempt.NotSent<Evidence> failed -> failed.reason();
             case Attempt.TlsFailed<Evidence> failed -> failed.reason();
-            case Attempt.Lost<Evidence>(String reason) -> reason;
+            case Attempt.Lost<Evidence> lost -> lost.reason();
             case Attempt.RefusedRequest<Evidence>(var problem) -> problem.kind().uri().startsWith(PEER_PROBLEM_PREFIX)
                     ? "this is a member's peer URL; use its client URL"
                     : problem.code()

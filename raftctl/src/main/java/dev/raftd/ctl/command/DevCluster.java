@@ -63,14 +63,12 @@ final class DevCluster implements AutoCloseable {
         private static final long serialVersionUID = 1L;
 
         private final boolean timedOut;
+        private final boolean isPortInUse;
 
-        StartException(String message, boolean timedOut) {
+        StartException(String message, boolean timedOut, DevMember member) {
             super(message);
             this.timedOut = timedOut;
-        }
-
-        boolean isPortInUse() {
-            return String.valueOf(getMessage()).contains("address_in_use");
+            isPortInUse = member.hasLostPort();
         }
     }
 
@@ -118,7 +116,7 @@ final class DevCluster implements AutoCloseable {
             return cluster;
         } catch (StartException e) {
             cluster.close();
-            if (hasData || attempt == ATTEMPTS_MAX || !e.isPortInUse()) {
+            if (hasData || attempt == ATTEMPTS_MAX || !e.isPortInUse) {
                 throw failure(e, temporary);
             }
             if (!temporary) {
@@ -226,11 +224,12 @@ final class DevCluster implements AutoCloseable {
                     return false;
                 }
                 throw new StartException(
-                        "member " + member.id() + " exited with status " + member.process().exitValue() + ": " + member.lastLines(), false);
+                        "member " + member.id() + " exited with status " + member.process().exitValue() + ": " + member.lastLines(), false,
+                        member);
             }
             if (System.nanoTime() > deadlineNanos) {
                 throw new StartException("member " + member.id() + " was not ready in time; its log ends with: " + member.lastLines(),
-                        true);
+                        true, member);
             }
         }
         return true;

@@ -45,11 +45,14 @@ final class EndpointCommand implements Configured {
     }
 
     private <T> List<MemberAnswer<T>> askAll(ParallelRequests.MemberRequest<T> request) throws CommandException, RequestException {
+        return ParallelRequests.askAll(invocation.cluster(), endpoints(), request);
+    }
+
+    private List<Endpoint> endpoints() throws CommandException, RequestException {
         Cluster cluster = invocation.cluster();
-        List<Endpoint> endpoints = allMembers
+        return allMembers
                 ? cluster.members().members().stream().map(ClusterSurvey::endpoint).filter(Objects::nonNull).toList()
                 : cluster.endpoints();
-        return ParallelRequests.askAll(cluster, endpoints, request);
     }
 
     private static <T> void throwLastFailure(List<MemberAnswer<T>> answers) throws RequestException {
@@ -123,11 +126,16 @@ final class EndpointCommand implements Configured {
         /// The table waits only briefly, but a slow endpoint has until `--timeout`.
         private int showStatus() throws CommandException, RequestException {
             int shown = new StatusCommand(invocation).call();
-            for (MemberAnswer<StatusResponse> answer : askAll(Cluster::status)) {
-                if (answer.failure() != null) {
-                    Problem problem = answer.failure().problem();
-                    throw new CommandException(ExitCode.REFUSED, problem.code(),
-                            problem.detail().replace("no endpoint answered: ", "no status from "), "run 'raftctl why'");
+            List<Endpoint> endpoints = endpoints();
+            List<MemberAnswer<StatusResponse>> answers = ParallelRequests.askAll(invocation.cluster(), endpoints, Cluster::status);
+            for (int i = 0; i < answers.size(); i++) {
+                RequestException failure = answers.get(i).failure();
+                if (failure != null) {
+                    Problem problem = failure.problem();
+                    String detail = problem.code().equals("unreachable")
+                            ? "no status from " + endpoints.get(i) + ": " + failure.reason()
+                            : problem.detail();
+                    throw new CommandException(ExitCode.REFUSED, problem.code(), detail, "run 'raftctl why'");
                 }
             }
             return shown;

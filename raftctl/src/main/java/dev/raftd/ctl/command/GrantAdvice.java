@@ -2,53 +2,42 @@ package dev.raftd.ctl.command;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.OlderSentences;
 import dev.raftd.api.Problem;
 import dev.raftd.ctl.client.KeySpan;
 import dev.raftd.ctl.shell.ShellWords;
-import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Turns the permission that a refusal names into the command that grants it.
 final class GrantAdvice {
-    /// A name or key without escapes. Others are not repeated in a command.
-    private static final String TEXT = "\"([^\"\\\\]*)\"";
-    private static final Pattern USER = Pattern.compile("^user " + TEXT + " (does not exist)?");
-    /// The smallest key, as the start of a range.
-    private static final String FIRST_KEY = "\"\\x00\"..";
-    private static final Pattern KEYS = Pattern.compile("lacks (READ|WRITE) on (?:key|range) " + TEXT + "(\\.\\.(?:" + TEXT + ")?)?$");
-
     private GrantAdvice() {}
 
     /// The problem's own next step, unless it is a refusal that a command can solve.
+    @SuppressWarnings("deprecation") // deprecated only for other programs
     static String next(Problem problem) {
         if (!problem.code().equals(ErrorCode.PERMISSION_DENIED.toString())) {
             return problem.next();
         }
-        Matcher user = USER.matcher(problem.detail());
-        boolean isNamed = user.find();
-        String name = isNamed ? ShellWords.quote(user.group(1)) : "USER";
-        if (isNamed && user.group(2) != null) {
+        Problem.Denial denial = problem.denial() != null ? problem.denial() : OlderSentences.denial(problem.detail());
+        String user = denial.user();
+        String name = user != null ? ShellWords.quote(user) : "USER";
+        if (user != null && denial.unknownUser()) {
             return "root can add the user with: raftctl user add " + name + " --no-password";
         }
-        if (problem.detail().endsWith("lacks role root")) {
+        if (denial.needsRoot()) {
             return "use --user root, or let root run: raftctl user grant-role " + name + " root";
         }
-        Matcher keys = KEYS.matcher(problem.detail().replace(FIRST_KEY, "\"\".."));
-        String permission = keys.find()
-                ? keys.group(1).toLowerCase(Locale.ROOT) + " " + arguments(keys.group(2), keys.group(3) != null, keys.group(4))
-                : "read|write|readwrite KEY";
-        return "root can grant it to a role of " + (isNamed ? name : "the user") + " with: raftctl role grant-permission ROLE "
-                + permission;
+        Problem.DeniedKeys keys = denial.keys();
+        return "root can grant it to a role of " + (user != null ? name : "the user") + " with: raftctl role grant-permission ROLE "
+                + (keys != null ? keys.access() + " " + arguments(keys.key(), keys.end()) : "read|write|readwrite KEY");
     }
 
-    private static String arguments(String key, boolean isRange, @Nullable String end) {
+    private static String arguments(String key, @Nullable String end) {
         String first = (key.startsWith("-") ? "-- " : "") + ShellWords.quote(key);
-        if (!isRange) {
+        if (end == null) {
             return first;
         }
-        if (end == null) {
+        if (end.isEmpty()) {
             return "--from-key " + first;
         }
         return KeySpan.withPrefix(Bytes.utf8(key)).end().equals(Bytes.utf8(end))

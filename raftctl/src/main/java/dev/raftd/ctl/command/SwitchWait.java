@@ -1,13 +1,16 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.api.FollowStatus.SwitchStatus;
+import dev.raftd.api.OlderSentences;
 import dev.raftd.ctl.view.CopyReport;
 import dev.raftd.why.CauseCode;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Waits for the end of one request for a switch. Only checks under a leader may take any time, because they hash the store.
+@SuppressWarnings("deprecation") // deprecated only for other programs
 record SwitchWait(Invocation invocation, long request, boolean isDryRun, Duration maxPause) {
     /// The time for an election and for clearing the fence, in request timeouts.
     private static final int STALL_TIMEOUTS = 3;
@@ -66,9 +69,9 @@ record SwitchWait(Invocation invocation, long request, boolean isDryRun, Duratio
     }
 
     private static CommandException failure(String code, String outcome, SwitchStatus own) {
-        String[] parts = own.detail().split("; ", 2);
-        return new CommandException(ExitCode.REFUSED, code, outcome + parts[0],
-                parts.length == 2 ? parts[1] : "see 'raftctl follow status', and repeat the switch");
+        OlderSentences.Advice advice = OlderSentences.advice(own.detail());
+        return new CommandException(ExitCode.REFUSED, code, outcome + advice.fault(),
+                Objects.requireNonNullElse(advice.next(), "see 'raftctl follow status', and repeat the switch"));
     }
 
     private static CommandException replaced() {
@@ -84,7 +87,8 @@ record SwitchWait(Invocation invocation, long request, boolean isDryRun, Duratio
         CauseCode fenced = CauseCode.SOURCE_FENCED;
         if (own != null && own.step().equals(SwitchStatus.UNDOING)) {
             return new CommandException(ExitCode.REFUSED, fenced.toString(),
-                    "the switch has failed, and the source may still be fenced: " + own.detail().split("; ", 2)[0], fenced.next());
+                    "the switch has failed, and the source may still be fenced: " + OlderSentences.advice(own.detail()).fault(),
+                    fenced.next());
         }
         // members that do not answer may have committed any later step
         return new CommandException(ExitCode.OUTCOME_UNKNOWN, fenced.toString(),

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class DevMember {
     /// Exit status of raftd after its member was removed from the cluster.
     private static final int REMOVED_STATUS = 79;
+    /// Exit status of raftd if one of its ports is in use.
+    private static final int UNAVAILABLE_STATUS = 69;
     private static final int KILLED_STATUS = 137;
     private static final int LOG_LINES = 5;
     private static final long POLL_MILLIS = 10;
@@ -33,6 +35,7 @@ public final class DevMember {
     private final Path log;
     private final @Nullable DevLinks links;
     private volatile Run run;
+    private volatile boolean hasFailedRelay;
     /// Guarded by this.
     private boolean isStopping;
 
@@ -67,6 +70,7 @@ public final class DevMember {
             }
             process.waitFor();
         } catch (IOException e) {
+            hasFailedRelay = true;
             abort(process, "raftctl: address_in_use: cannot open the relays to " + MemberIds.member(id) + ": " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -105,6 +109,12 @@ public final class DevMember {
     public boolean isRemoved() {
         Process process = run.process;
         return !process.isAlive() && process.exitValue() == REMOVED_STATUS;
+    }
+
+    /// Whether the process has ended because another program has a port of this member, or of a relay to it.
+    public boolean hasLostPort() {
+        Process process = run.process;
+        return hasFailedRelay || (!process.isAlive() && process.exitValue() == UNAVAILABLE_STATUS);
     }
 
     /// Asks the kernel, because a signal from elsewhere, such as that of `fg`, also resumes the process.

@@ -84,7 +84,7 @@ public final class StatusPoller {
         try {
             return PolledMember.of(status(new Endpoint(url)));
         } catch (RequestException e) {
-            return PolledMember.unreachable(member.id(), reason(e, url));
+            return PolledMember.unreachable(member.id(), e.reason());
         } catch (IllegalArgumentException e) {
             return PolledMember.unreachable(member.id(), String.valueOf(e.getMessage()));
         }
@@ -92,12 +92,5 @@ public final class StatusPoller {
 
     private StatusResponse status(Endpoint endpoint) throws RequestException {
         return cluster.with(List.of(endpoint), cluster.timeout()).status();
-    }
-
-    /// The reason without the URL, which would not fit on the line.
-    private static String reason(RequestException e, String url) {
-        String detail = e.problem().detail();
-        int at = detail.lastIndexOf(url + ": ");
-        return at < 0 ? detail : detail.substring(at + url.length() + 2);
     }
 }

@@ -1,15 +1,16 @@
 package dev.raftd.ctl.view;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.Member;
 import dev.raftd.api.StateName;
 import dev.raftd.api.StatusResponse;
-import dev.raftd.ctl.client.TlsException;
 import dev.raftd.why.ClusterEvidence;
+import dev.raftd.why.ClusterEvidence.SilentMember.FailureKind;
 import dev.raftd.why.ReportedLeader;
-import dev.raftd.why.SeparateClusters.AnsweringCluster;
 import dev.raftd.why.SeparateClusters;
+import dev.raftd.why.SeparateClusters.AnsweringCluster;
 import dev.raftd.why.Why;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,11 +30,7 @@ public record ClusterStatus(List<StatusResponse> members, List<UnreachableMember
         @Nullable ReportedLeader reportedLeader, List<AnsweringCluster> clusters) {
 
     /// A member that did not answer.
-    public record UnreachableMember(long id, @Nullable String clientUrl, String reason) {
-        boolean hasFailedHandshake() {
-            return reason.startsWith(TlsException.PREFIX);
-        }
-    }
+    public record UnreachableMember(long id, @Nullable String clientUrl, String reason, @JsonIgnore boolean hasFailedHandshake) {}
 
     /// A member that responds although its raft loop is busy.
     public record BusyMember(long id, String role, long term, long lead) {}
@@ -44,7 +41,7 @@ public record ClusterStatus(List<StatusResponse> members, List<UnreachableMember
                 all.evidence().stream().filter(e -> e.clusterId().equals(clusters.getFirst().clusterId())).toList(), all.silent());
         List<StatusResponse> members = survey.evidence().stream().map(Evidence::status).filter(Objects::nonNull).toList();
         List<UnreachableMember> unreachable = new ArrayList<>();
-        survey.silent().forEach(s -> unreachable.add(new UnreachableMember(s.id(), s.url(), s.detail())));
+        survey.silent().forEach(s -> unreachable.add(new UnreachableMember(s.id(), s.url(), s.detail(), s.how() == FailureKind.TLS)));
         List<BusyMember> busy = survey.evidence().stream().filter(e -> e.status() == null)
                 .map(e -> new BusyMember(e.id(), e.role(), e.term(), e.lead())).toList();
         List<Member> pendingRoles = survey.evidence().stream().max(Comparator.comparing((Evidence e) -> e.role().equals(StateName.LEADER))

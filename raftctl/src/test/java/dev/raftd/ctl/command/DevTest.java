@@ -138,7 +138,7 @@ class DevTest {
     void retriesWithOtherPortsIfOneIsTaken() throws IOException {
         Path mark = data.resolve("second-time");
         raftd("if [ ! -e '" + mark + "' ]; then : > '" + mark
-                + "'; echo 'raftd: address_in_use: --listen-client: cannot listen (Die Adresse wird bereits verwendet)'; exit 1; fi\nexec "
+                + "'; echo 'raftd: address_in_use: --listen-client: cannot listen (Die Adresse wird bereits verwendet)'; exit 69; fi\nexec "
                 + java() + " -cp '"
                 + System.getProperty("java.class.path") + "' " + FakeRaftd.class.getName() + " \"$@\"");
         assertThat(ctl().run("dev", "--members", "1", "--", "get", "k").out()).isEqualTo("served\n");

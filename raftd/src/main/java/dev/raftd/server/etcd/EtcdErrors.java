@@ -1,5 +1,6 @@
 package dev.raftd.server.etcd;
 
+import dev.raftd.api.ErrorCode;
 import dev.raftd.server.grpc.AuthStatuses;
 import dev.raftd.server.grpc.GrpcException;
 import dev.raftd.server.grpc.GrpcStatus;
@@ -50,7 +51,7 @@ final class EtcdErrors {
     static final GrpcStatus DOWNGRADE_UNSUPPORTED = new GrpcStatus(GrpcCode.UNIMPLEMENTED,
             "raftd: downgrades are not supported; save a snapshot and restore it in the other version");
     static final GrpcStatus READ_ONLY = new GrpcStatus(GrpcCode.FAILED_PRECONDITION,
-            "raftd: this cluster is a read-only copy of another one; send the change to its source");
+            "raftd: this cluster is a read-only copy of another one; send the change to its source", false, ErrorCode.READ_ONLY_COPY);
     static final GrpcStatus NO_LEADER = status(GrpcCode.UNAVAILABLE, "no leader");
     static final GrpcStatus TIMED_OUT = GrpcStatus.TIMED_OUT;
     static final GrpcStatus UNHEALTHY = status(GrpcCode.UNAVAILABLE, "unhealthy cluster");
@@ -69,6 +70,7 @@ final class EtcdErrors {
     private static GrpcStatus of(Failure.Rule rule) {
         return switch (rule) {
             case TRANSIENT -> throw new IllegalStateException("a transient failure has no final status");
+            case CHANGE_IN_PROGRESS -> NOT_ENOUGH_MEMBERS;
             case LEASE_TTL_TOO_LARGE -> LEASE_TTL_TOO_LARGE;
             case TOO_MANY_OPERATIONS -> TOO_MANY_OPERATIONS;
             case TOO_MANY_RANGES -> TOO_MANY_RANGES;

@@ -114,7 +114,7 @@ final class InheritedLeases {
                 return;
             }
             throw new SourceException(SourceFault.UNREACHABLE, "leases from before the switch cannot expire, because the source may still "
-                    + "renew them (" + failure.detail().split("; ", 2)[0] + "); stop all its members, and run 'raftctl follow finish'");
+                    + "renew them (" + failure.finding() + "); stop all its members, and run 'raftctl follow finish'");
         }
         long sinceMillis = goneMillis == null ? context.clock().now() : goneMillis;
         goneMillis = sinceMillis;

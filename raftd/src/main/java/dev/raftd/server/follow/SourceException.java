@@ -25,10 +25,30 @@ public final class SourceException extends Exception {
     }
 
     private final SourceFault fault;
+    private final String finding;
 
     public SourceException(SourceFault fault, String message) {
         super(message);
         this.fault = fault;
+        finding = message;
+    }
+
+    public SourceException(SourceFault fault, String finding, String next) {
+        super(finding + "; " + next);
+        this.fault = fault;
+        this.finding = finding;
+    }
+
+    /// The same failure as another fault, with a remark at the end of its message.
+    SourceException(SourceFault fault, SourceException failure, String remark) {
+        super(failure.detail() + remark);
+        this.fault = fault;
+        finding = failure.finding;
+    }
+
+    /// The message without its next step, if that was given separately.
+    String finding() {
+        return finding;
     }
 
     public SourceFault fault() {

@@ -44,9 +44,7 @@ final class SourceLink {
         SourceException best = ofUrls.stream().max(Comparator.comparing(SourceException::fault)).orElseThrow();
         boolean isMixed = best.fault() == SourceFault.OTHER_CLUSTER && ofUrls.stream().anyMatch(e -> e.fault() != best.fault());
         throw new SourceException(isMixed ? SourceFault.REFUSED : best.fault(),
-                best.detail() + (urls.size() == 1 || best.fault() == SourceFault.OTHER_HISTORY
-                        ? ""
-                        : "; no other URL of the source works either"));
+                best, urls.size() == 1 || best.fault() == SourceFault.OTHER_HISTORY ? "" : "; no other URL of the source works either");
     }
 
     /// Whether the last call that has failed proves that no member of the source runs at any URL.

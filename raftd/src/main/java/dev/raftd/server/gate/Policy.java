@@ -76,7 +76,7 @@ final class Policy {
                 : new AuthRefusal(AuthRefusal.Reason.USER_NOT_FOUND, name, requirements.getFirst());
         return requirements.contains(Requirement.ROOT)
                 ? AuthFailures.of(refusal)
-                : Failure.notApplied(ErrorCode.PERMISSION_DENIED, refusal.message());
+                : Failure.denied(null, refusal.message(), refusal.denial());
     }
 
     /// Why a running watch must end; null if it may continue. It outlasts a change of its user's password, so that passwords can be rotated.

@@ -1,5 +1,6 @@
 package dev.raftd.server.grpc;
 
+import dev.raftd.api.ErrorCode;
 import dev.raftd.server.net.StreamedResponse;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -7,7 +8,8 @@ import org.slf4j.LoggerFactory;
 /// The status of a gRPC call: one of gRPC's codes and, unless it succeeded, a message.
 ///
 /// @param isUnstarted see [#STOPPED_BEFORE_START]
-public record GrpcStatus(GrpcCode code, String message, boolean isUnstarted) {
+/// @param ownCode     raftd's code for a refusal that etcd does not have; otherwise null
+public record GrpcStatus(GrpcCode code, String message, boolean isUnstarted, @Nullable ErrorCode ownCode) {
     public static final GrpcStatus OK = new GrpcStatus(GrpcCode.OK, "");
     public static final GrpcStatus INTERNAL_ERROR = new GrpcStatus(GrpcCode.UNKNOWN, "an internal error occurred; see the member's log");
     public static final GrpcStatus TOO_MANY_REQUESTS = new GrpcStatus(GrpcCode.RESOURCE_EXHAUSTED, "etcdserver: too many requests");
@@ -17,10 +19,10 @@ public record GrpcStatus(GrpcCode code, String message, boolean isUnstarted) {
     public static final GrpcStatus STOPPED = new GrpcStatus(GrpcCode.UNAVAILABLE, "etcdserver: server stopped");
     /// The member is shutting down, and the call has had no effect. Where possible, the stream is refused instead, because clients then
     /// retry even a write.
-    public static final GrpcStatus STOPPED_BEFORE_START = new GrpcStatus(STOPPED.code, STOPPED.message, true);
+    public static final GrpcStatus STOPPED_BEFORE_START = new GrpcStatus(STOPPED.code, STOPPED.message, true, null);
 
     public GrpcStatus(GrpcCode code, String message) {
-        this(code, message, false);
+        this(code, message, false, null);
     }
 
     /// The status for the end of a streamed response. A gRPC client that has received a part of the response gets a reset instead.

@@ -1,5 +1,6 @@
 package dev.raftd.server.grpc;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonRawValue;
 import com.fasterxml.jackson.core.JsonFactory;
@@ -20,8 +21,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Encodes messages and errors as etcd's gateway does: in protobuf's JSON format, with the field names of the .proto file.
 final class JsonMessages {
@@ -29,7 +32,8 @@ final class JsonMessages {
     private static final ObjectWriter WRITER = JsonBodies.writer(Object.class);
     private static final JsonFactory PARSERS = new JsonFactory();
 
-    private record ErrorBody(String error, int code, String message) {}
+    private record ErrorBody(String error, int code, String message,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String raftdCode) {}
 
     private record ResultLine(@JsonRawValue String result) {}
 
@@ -45,7 +49,8 @@ final class JsonMessages {
     }
 
     static byte[] errorBody(GrpcStatus status) {
-        return JsonBodies.bytes(WRITER, new ErrorBody(status.message(), status.code().number(), status.message()));
+        return JsonBodies.bytes(WRITER, new ErrorBody(status.message(), status.code().number(), status.message(),
+                Objects.toString(status.ownCode(), null)));
     }
 
     /// One message of a stream.

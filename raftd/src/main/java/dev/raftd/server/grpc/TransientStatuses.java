@@ -46,6 +46,6 @@ public final class TransientStatuses {
     }
 
     static GrpcStatus unavailable(Failure failure) {
-        return new GrpcStatus(GrpcCode.UNAVAILABLE, "raftd: " + failure.detail());
+        return new GrpcStatus(GrpcCode.UNAVAILABLE, "raftd: " + failure.detail(), false, failure.code());
     }
 }

@@ -323,11 +323,11 @@ public final class Exchange {
     }
 
     public void failed(Failure failure) {
-        problem(failure.code(), failure.detail(), failure.outcome());
+        send(problemResponse(failure), false);
     }
 
     private void problem(ErrorCode code, String detail, Outcome outcome) {
-        send(problemResponse(code, detail, outcome), false);
+        failed(new Failure(code, detail, outcome));
     }
 
     /// Rejects an invalid request.
@@ -335,7 +335,7 @@ public final class Exchange {
     /// @param last whether to close the connection, because the following data cannot be parsed reliably
     void refuse(BadRequestException e, boolean last) {
         connection.gate().workload().refused(caller, e.code());
-        FullHttpResponse response = problemResponse(e.code(), e.detail(), Outcome.NOT_APPLIED);
+        FullHttpResponse response = problemResponse(Failure.notApplied(e.code(), e.detail()));
         if (!e.allow().isEmpty()) {
             response.headers().set(HttpHeaderNames.ALLOW, e.allow());
         }
@@ -346,7 +346,7 @@ public final class Exchange {
     void fault(Throwable e) {
         LOG.error("request {} ({}) failed", requestId, route, e);
         if (!answered) {
-            send(problemResponse(ErrorCode.INTERNAL, "an internal error occurred; see the member's log", Outcome.UNKNOWN), true);
+            send(problemResponse(Failure.unknown(ErrorCode.INTERNAL, "an internal error occurred; see the member's log")), true);
         }
     }
 
@@ -361,8 +361,9 @@ public final class Exchange {
         return new StreamOutput(connection, this);
     }
 
-    private FullHttpResponse problemResponse(ErrorCode code, String detail, Outcome outcome) {
-        Problem problem = Problem.of(code, detail, isWrite ? outcome : null, requestId);
+    private FullHttpResponse problemResponse(Failure failure) {
+        ErrorCode code = failure.code();
+        Problem problem = Problem.of(code, failure.detail(), isWrite ? failure.outcome() : null, requestId).withDenial(failure.denial());
         FullHttpResponse response = response(problem.status(), Problem.MEDIA_TYPE, JsonBodies.bytes(PROBLEMS, problem));
         if (code == ErrorCode.UNAUTHENTICATED) {
             // not Basic, for which a browser would open a dialog and then send the password by itself

@@ -17,7 +17,7 @@ final class IncidentLog {
     synchronized void add(Incident incident) {
         String withKeys = incident.detailWithKeys();
         recent.add(new Incident(incident.atMillis(), incident.code(), incident.member(), shortened(incident.detail()),
-                withKeys == null ? null : shortened(withKeys)));
+                withKeys == null ? null : shortened(withKeys), incident.endedAfterSeconds()));
         counts.merge(incident.code(), 1L, Long::sum);
     }
 

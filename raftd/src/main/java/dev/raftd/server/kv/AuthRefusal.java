@@ -1,5 +1,9 @@
 package dev.raftd.server.kv;
 
+import dev.raftd.api.Bytes;
+import dev.raftd.api.Problem.Denial;
+import dev.raftd.api.Problem.DeniedKeys;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// Why a request is not allowed, or why an [AuthCommand] changed nothing.
@@ -32,6 +36,24 @@ public record AuthRefusal(Reason reason, String name, @Nullable Requirement miss
 
     public AuthRefusal(Reason reason, String name) {
         this(reason, name, null);
+    }
+
+    /// The facts of a missing permission.
+    public Denial denial() {
+        return new Denial(name.isEmpty() ? null : plain(Bytes.utf8(name)), reason == Reason.USER_NOT_FOUND,
+                missing instanceof Requirement.RootRole,
+                missing instanceof Requirement.Keys(var type, KeyRange keys) ? denied(type, keys) : null);
+    }
+
+    private static @Nullable DeniedKeys denied(KeyPermission.Type type, KeyRange keys) {
+        String key = !keys.isSingle() && keys.from().equals(KeyRange.ALL.from()) ? "" : plain(keys.from());
+        String end = keys.isSingle() ? null : plain(keys.to());
+        return key == null || (end == null && !keys.isSingle()) ? null : new DeniedKeys(type.name().toLowerCase(Locale.ROOT), key, end);
+    }
+
+    /// Null if the text is long, or needs escapes.
+    private static @Nullable String plain(Bytes text) {
+        return CommandText.quoted(text).equals('"' + text.asUtf8() + '"') ? text.asUtf8() : null;
     }
 
     /// One sentence. Names and keys are quoted, so that they cannot forge a line.

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// A voter is healthy if it was heard from recently; a learner must also be caught up. `force` overrides only the health checks. An
 /// instance is valid for one turn of the raft loop.
 public final class ChangeRules {
-    private static final String WAIT = "; wait until it is complete";
     private static final String NOW = "now";
     private static final String THEN = "then";
     private static final String CAUGHT_UP = "caught up";
@@ -99,12 +98,12 @@ public final class ChangeRules {
 
     /// Rejects a change because another one is in progress.
     public static Failure inProgress(String reason) {
-        return refused(reason + WAIT);
+        return Failure.notApplied(ErrorCode.CONF_CHANGE_REFUSED, Failure.Rule.CHANGE_IN_PROGRESS, reason + "; wait until it is complete");
     }
 
     /// Whether the failure was created by [#inProgress], so that the same change may succeed a moment later.
     public static boolean isInProgress(Failure failure) {
-        return failure.code() == ErrorCode.CONF_CHANGE_REFUSED && failure.detail().endsWith(WAIT);
+        return failure.rule() == Failure.Rule.CHANGE_IN_PROGRESS;
     }
 
     private @Nullable Failure checkNewMember(MemberChange.MemberToAdd newMember, long replacedId) {

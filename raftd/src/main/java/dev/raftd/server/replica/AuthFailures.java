@@ -15,7 +15,7 @@ public final class AuthFailures {
             case NO_IDENTITY -> Failure.notApplied(ErrorCode.UNAUTHENTICATED, Rule.NO_IDENTITY, text);
             case OLD_REVISION -> Failure.notApplied(ErrorCode.UNAUTHENTICATED, Rule.OLD_AUTH_REVISION, text);
             case LOGIN_FAILED -> Failure.notApplied(ErrorCode.UNAUTHENTICATED, Rule.LOGIN_FAILED, text);
-            case PERMISSION_DENIED -> Failure.notApplied(ErrorCode.PERMISSION_DENIED, text);
+            case PERMISSION_DENIED -> Failure.denied(null, text, refusal.denial());
             case NOT_ENABLED -> Failure.notApplied(ErrorCode.AUTH_NOT_ENABLED, text);
             case ROOT_USER_MISSING -> Failure.notApplied(ErrorCode.AUTH_CHANGE_REFUSED, Rule.ROOT_USER_MISSING, text);
             case ROOT_ROLE_MISSING -> Failure.notApplied(ErrorCode.AUTH_CHANGE_REFUSED, Rule.ROOT_ROLE_MISSING, text);
@@ -30,8 +30,7 @@ public final class AuthFailures {
             case ROLE_NOT_FOUND -> Failure.notApplied(ErrorCode.ROLE_NOT_FOUND, text);
             case USER_NOT_FOUND -> refusal.missing() == null
                     ? Failure.notApplied(ErrorCode.USER_NOT_FOUND, text)
-                    : Failure.notApplied(ErrorCode.PERMISSION_DENIED, Rule.UNKNOWN_CALLER,
-                            text + ", and so lacks " + refusal.missing().text());
+                    : Failure.denied(Rule.UNKNOWN_CALLER, text + ", and so lacks " + refusal.missing().text(), refusal.denial());
         };
     }
 }

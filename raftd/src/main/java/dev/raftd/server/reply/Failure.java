@@ -2,6 +2,7 @@ package dev.raftd.server.reply;
 
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Outcome;
+import dev.raftd.api.Problem.Denial;
 import org.jspecify.annotations.Nullable;
 
 /// Why a request failed, and whether it changed anything.
@@ -9,11 +10,14 @@ import org.jspecify.annotations.Nullable;
 /// @param detail  one sentence that describes this particular failure
 /// @param outcome whether a write may have been applied; NOT_APPLIED for requests that change nothing
 /// @param rule    the rule that an invalid request breaks, where a protocol needs more than the code to report it; otherwise null
-public record Failure(ErrorCode code, String detail, Outcome outcome, @Nullable Rule rule) {
+/// @param denial  what a caller without permission lacks; otherwise null
+public record Failure(ErrorCode code, String detail, Outcome outcome, @Nullable Rule rule, @Nullable Denial denial) {
     /// The rules for which etcd has its own errors.
     public enum Rule {
         /// Unlike other failures with its code, this one may not occur on a retry or on another member.
         TRANSIENT,
+        /// Another membership change is not complete, so the same change may succeed a moment later.
+        CHANGE_IN_PROGRESS,
         TOO_MANY_OPERATIONS,
         TOO_MANY_RANGES,
         DUPLICATE_KEY,
@@ -38,7 +42,11 @@ public record Failure(ErrorCode code, String detail, Outcome outcome, @Nullable 
     }
 
     public Failure(ErrorCode code, String detail, Outcome outcome) {
-        this(code, detail, outcome, null);
+        this(code, detail, outcome, null, null);
+    }
+
+    public static Failure denied(@Nullable Rule rule, String detail, Denial denial) {
+        return new Failure(ErrorCode.PERMISSION_DENIED, detail, Outcome.NOT_APPLIED, rule, denial);
     }
 
     public static Failure invalid(Rule rule, String detail) {
@@ -46,7 +54,7 @@ public record Failure(ErrorCode code, String detail, Outcome outcome, @Nullable 
     }
 
     public static Failure notApplied(ErrorCode code, Rule rule, String detail) {
-        return new Failure(code, detail, Outcome.NOT_APPLIED, rule);
+        return new Failure(code, detail, Outcome.NOT_APPLIED, rule, null);
     }
     public static Failure notApplied(ErrorCode code, String detail) {
         return new Failure(code, detail, Outcome.NOT_APPLIED);

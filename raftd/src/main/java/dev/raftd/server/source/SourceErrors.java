@@ -43,7 +43,7 @@ record SourceErrors(String url, boolean hasCertificate, boolean hasLogin) {
 
     /// A diagnosis finds the next step after the first semicolon.
     SourceException failure(SourceFault fault, String finding, String next) {
-        return new SourceException(fault, url + " " + finding.replace("; ", ", ") + "; " + next);
+        return new SourceException(fault, url + " " + finding.replace("; ", ", "), next);
     }
 
     SourceException explain(IOException e) {

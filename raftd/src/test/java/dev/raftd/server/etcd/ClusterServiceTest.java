@@ -7,6 +7,7 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.server.http.FakeRequests;
+import dev.raftd.server.membership.ChangeRules;
 import dev.raftd.server.reply.Failure;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +20,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 final class ClusterServiceTest {
     private static final Failure NO_LEADER = Failure.notApplied(ErrorCode.NO_LEADER, "no leader");
-    private static final Failure PENDING = Failure.notApplied(ErrorCode.CONF_CHANGE_REFUSED,
-            "the previous change (entry 7) is not applied yet; wait until it is complete");
+    private static final Failure PENDING = ChangeRules.inProgress("the previous change (entry 7) is not applied yet");
 
     private static final long NEVER_STARTED = 8;
 

@@ -13,7 +13,6 @@ const ROWS_MAX = 100;
 const LEADERSHIP = new Set(['leader_changed', 'no_leader']);
 /** Codes without a duration. The text of 'paused' contains one. */
 const MOMENTARY = new Set(['started', 'paused', ...LEADERSHIP]);
-const END = /^ended after (\d+) s$/;
 
 export class Incidents {
     #charts;
@@ -74,13 +73,12 @@ function peaks(samplesByMember, since) {
 function withDurations(reporter, records) {
     const incidents = [];
     let open = new Map();
-    for (const {atMillis, code, member, detail, detailWithKeys} of records) {
+    for (const {atMillis, code, member, detail, detailWithKeys, endedAfterSeconds} of records) {
         const key = `${code} ${member}`;
-        const end = END.exec(detail);
-        if (end) {
+        if (endedAfterSeconds !== undefined) {
             const start = open.get(key);
             if (start) {
-                start.duration = `lasted ${end[1]} s`;
+                start.duration = `lasted ${endedAfterSeconds} s`;
             }
             open.delete(key);
             continue;
