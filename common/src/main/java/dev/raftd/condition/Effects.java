@@ -15,18 +15,18 @@ public enum Effects {
     REMOVED("member_removed", Service.NOTHING, Role.USUAL, Etcd.NOTHING, Severity.MEMBER, End.EXIT),
     STOPPED("shutting_down", Service.NOTHING, Role.USUAL, Etcd.NOTHING, Severity.MEMBER, End.EXIT),
     DRAINING("shutting_down", Service.ADMITTED, Role.USUAL, Etcd.NOTHING, Severity.MEMBER, End.EXIT),
-    DIRECTORY_LOST("directory_lost", Service.RESCUE, Role.WITHDRAWN, Etcd.ERROR, Severity.MEMBER, End.EXIT),
+    DIRECTORY_LOST("directory_lost", Service.RESCUE, Role.WITHDRAWN, Etcd.ERROR, Severity.MEMBER, End.CAUSE),
     DISK_FULL("no_space", Service.NO_WRITES, Role.HANDS_OVER, Etcd.NOSPACE, Severity.MEMBER, End.CAUSE),
     FENCED("corrupt_alarm", Service.NO_WRITES, Role.USUAL, Etcd.ERROR, Severity.CLUSTER, End.CAUSE),
     STORE_FULL("store_full", Service.NO_PUTS, Role.USUAL, Etcd.NOSPACE, Severity.CLUSTER, End.CAUSE),
     ENTRIES_MISSING("entries_missing", Service.ALL, Role.USUAL, Etcd.ERROR, Severity.WARNING, End.VERDICT),
     MOVED("member_moved", Service.ALL, Role.LEADS_LAST, Etcd.ERROR, Severity.WARNING, End.CAUSE),
     MOVE_CONFIRMED("member_moved", Service.ALL, Role.USUAL, Etcd.ERROR, Severity.WARNING, End.CAUSE),
-    STORES_DIFFER("state_differs", Service.ALL, Role.USUAL, Etcd.CORRUPT, Severity.WARNING, End.CAUSE),
-    SECOND_CLUSTER("second_cluster", Service.ALL, Role.USUAL, Etcd.ERROR, Severity.WARNING, End.QUIET),
-    CLONE_SEEN("duplicate_member", Service.ALL, Role.USUAL, Etcd.ERROR, Severity.WARNING, End.QUIET),
-    TERM_JUMP("term_jump", Service.ALL, Role.USUAL, Etcd.ERROR, Severity.WARNING, End.QUIET),
-    INVALID_MESSAGE("invalid_message", Service.ALL, Role.USUAL, Etcd.ERROR, Severity.WARNING, End.QUIET),
+    STORES_DIFFER("state_differs", Service.ALL, Role.USUAL, Etcd.OTHERS_CORRUPT, Severity.WARNING, End.CAUSE),
+    SECOND_CLUSTER("second_cluster", Service.ALL, Role.USUAL, Etcd.NOTHING, Severity.WARNING, End.QUIET),
+    CLONE_SEEN("duplicate_member", Service.ALL, Role.USUAL, Etcd.NOTHING, Severity.WARNING, End.QUIET),
+    TERM_JUMP("term_jump", Service.ALL, Role.USUAL, Etcd.NOTHING, Severity.WARNING, End.QUIET),
+    INVALID_MESSAGE("invalid_message", Service.ALL, Role.USUAL, Etcd.NOTHING, Severity.WARNING, End.QUIET),
     CONNECTION_LIMIT("too_many_connections", Service.ALL, Role.USUAL, Etcd.NOTHING, Severity.WARNING, End.QUIET),
     TLS_RELOAD_FAILED("tls_reload_failed", Service.ALL, Role.USUAL, Etcd.NOTHING, Severity.WARNING, End.CAUSE),
     /// An alarm of a later release.
@@ -64,7 +64,14 @@ public enum Effects {
         ERROR,
         /// That entry, and this alarm with the member's id.
         NOSPACE,
-        CORRUPT
+        CORRUPT,
+        /// No error, and the alarm CORRUPT for each member that differs from the majority, or for the id 0 if there is no majority.
+        OTHERS_CORRUPT;
+
+        /// Whether the member reports the fault as its own.
+        public boolean isOwn() {
+            return this != NOTHING && this != OTHERS_CORRUPT;
+        }
     }
 
     public enum Severity {

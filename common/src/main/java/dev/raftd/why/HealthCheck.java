@@ -44,8 +44,14 @@ public record HealthCheck(Severity severity, Diagnosis diagnosis) {
         if (leader == null) {
             return state.reportedLeader().isPresent();
         }
-        return !isLoopStuck(leader) && !leader.writer().full()
+        return !isLoopStuck(leader) && !leader.writer().full() && state.voters().stream().anyMatch(id -> serves(state, leader, id))
                 && state.hasQuorum(id -> canAppend(state, id) && (id == leader.id() || keepsUp(state, leader, id)));
+    }
+
+    /// Members that refuse all requests may still form a quorum.
+    private static boolean serves(ClusterState state, Evidence leader, long id) {
+        Evidence member = state.member(id);
+        return member == null ? keepsUp(state, leader, id) : !Effects.any(member, effects -> effects.severity == Effects.Severity.MEMBER);
     }
 
     private static boolean isLoopStuck(Evidence member) {

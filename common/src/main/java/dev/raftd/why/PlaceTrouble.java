@@ -13,7 +13,7 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Reports the [PlaceAlarms], with or without a leader, in place of the symptoms that they explain.
+/// Reports the [PlaceAlarms], with or without a leader, and a member's other faults, in place of the symptoms that they explain.
 public final class PlaceTrouble {
     private static final List<CauseCode> CODES = List.of(CauseCode.DIRECTORY_LOST, CauseCode.MEMBER_MOVED, CauseCode.DUPLICATE_MEMBER);
     private static final Set<CauseCode> SYMPTOMS = Set.of(CauseCode.PARTITION, CauseCode.PEER_PORT_SILENT, CauseCode.ONE_WAY,
@@ -26,15 +26,37 @@ public final class PlaceTrouble {
         return CODES.stream().anyMatch(code -> code.toString().equals(alarm.code()));
     }
 
-    static Diagnosis addTo(Diagnosis diagnosis, ClusterState state) {
+    static Diagnosis addTo(Diagnosis found, ClusterState state) {
         // of several lost directories, the most complete store comes first
         List<Cause> displaced = Stream.concat(
                 causes(state.members().stream().sorted(Comparator.comparingLong(PlaceTrouble::applied).reversed()),
                         CauseCode.DIRECTORY_LOST),
                 causes(state.members().stream(), CauseCode.MEMBER_MOVED)).toList();
+        Diagnosis withFaults = found;
+        for (Evidence member : state.members()) {
+            withFaults = withOwnFaults(withFaults, member);
+        }
+        Diagnosis diagnosis = withFaults;
         List<Cause> duplicates = causes(state.members().stream(), CauseCode.DUPLICATE_MEMBER).distinct().toList();
         return (displaced.isEmpty() ? diagnosis : explained(diagnosis, displaced, state.leader() != null)).withProblems(duplicates,
                 code -> !diagnosis.healthy() || CODES.contains(code));
+    }
+
+    /// These faults do not keep the member from voting, so they take the place of its own symptoms, and leave the other causes in order.
+    private static Diagnosis withOwnFaults(Diagnosis d, Evidence member) {
+        List<Cause> own = ProcessTrouble.alarmsOf(member).filter(alarm -> ProcessTrouble.isOwnWarning(alarm) && !covers(alarm))
+                .map(alarm -> ProcessTrouble.cause(member, alarm)).toList();
+        if (own.isEmpty() || d.healthy()) {
+            return d;
+        }
+        Cause first = own.getFirst();
+        Stream<Cause> causes = d.causes().stream().map(cause -> cause.member() == member.id() && SYMPTOMS.contains(cause.code()) ? first : cause);
+        List<Diagnosis.VoterReason> voters = d.voters().stream()
+                .map(voter -> voter.id() == member.id() && voter.code() != null && SYMPTOMS.contains(voter.code())
+                        ? new Diagnosis.VoterReason(voter.id(), false, first.code(), first.sentence())
+                        : voter)
+                .toList();
+        return new Diagnosis(d.index(), d.answer(), false, d.quorum(), voters, Stream.concat(causes, own.stream()).distinct().toList(), d.silent());
     }
 
     private static Diagnosis explained(Diagnosis d, List<Cause> displaced, boolean hasLeader) {

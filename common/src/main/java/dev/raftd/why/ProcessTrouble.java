@@ -257,6 +257,11 @@ final class ProcessTrouble {
         return e.status() == null ? Stream.empty() : e.status().alarms().stream();
     }
 
+    /// Whether the alarm is about a fault of the member itself, with which it still serves.
+    static boolean isOwnWarning(Alarm alarm) {
+        return Effects.of(alarm).etcd.isOwn() && Effects.of(alarm).severity == Effects.Severity.WARNING;
+    }
+
     /// Whether an alarm says that puts stay rejected until `alarm disarm`.
     static boolean needsDisarming(Alarm alarm) {
         return Effects.of(alarm) == Effects.STORE_FULL && AlarmText.facts(alarm, MemberCondition.StoreFull.class).needsDisarming();
@@ -265,7 +270,7 @@ final class ProcessTrouble {
     static Cause cause(Evidence e, Alarm alarm) {
         CauseCode code = Effects.of(alarm) == Effects.STORE_FULL ? CauseCode.STORE_FULL : CauseCode.ALARM;
         // several members can have the same alarm; if it names no member, the duplicates are merged
-        long member = Effects.of(alarm) == Effects.CONNECTION_LIMIT ? e.id() : 0;
+        long member = Effects.of(alarm) == Effects.CONNECTION_LIMIT || isOwnWarning(alarm) ? e.id() : 0;
         return new Cause(code, member, (code == CauseCode.ALARM ? alarm.code() + ": " : "") + alarm.detail(), alarm.next(),
                 List.of(), 0);
     }

@@ -19,13 +19,14 @@ final class RefusedWrites {
         List<Cause> fences = state.members().stream().flatMap(member -> ProcessTrouble.alarmsOf(member)
                 .filter(alarm -> Effects.of(alarm) == Effects.FENCED).map(alarm -> ProcessTrouble.cause(member, alarm))).distinct()
                 .toList();
-        if (!fences.isEmpty()) {
-            Diagnosis fenced = diagnosis.withProblems(fences, _ -> false);
-            return fenced.withCauses(false, fenced.causes().stream().distinct().toList());
+        Diagnosis fenced = diagnosis.withProblems(fences, _ -> false);
+        if (fenced.healthy()) {
+            return fenced.withProblems(state.members().stream().flatMap(RefusedWrites::causes).distinct().toList(), _ -> false);
         }
-        return diagnosis.healthy()
-                ? diagnosis.withProblems(state.members().stream().flatMap(RefusedWrites::causes).distinct().toList(), _ -> false)
-                : diagnosis;
+        // without a leader, no earlier step has listed the alarms
+        Stream<Cause> alarms = state.members().stream().map(ProcessTrouble::alarms).flatMap(List::stream)
+                .filter(cause -> cause.code() == CauseCode.ALARM);
+        return fenced.withCauses(false, Stream.concat(fenced.causes().stream(), alarms).distinct().toList());
     }
 
     private static Stream<Cause> causes(Evidence member) {

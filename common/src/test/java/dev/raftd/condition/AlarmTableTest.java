@@ -53,6 +53,7 @@ class AlarmTableTest {
         String etcd = switch (row.etcd) {
             case NOTHING -> "";
             case ERROR -> "error";
+            case OTHERS_CORRUPT -> "their CORRUPT";
             case NOSPACE, CORRUPT -> "error, " + row.etcd;
         };
         String ends = switch (row.end) {

@@ -120,6 +120,14 @@ class HealthCheckTest extends ThreeMembers {
     }
 
     @Test
+    void aQuorumOfMembersThatOnlyVoteIsCritical() {
+        one.notServingReason = two.notServingReason = "state_differs";
+        assertThat(severity()).isEqualTo(Severity.WARNING);
+        three.notServingReason = "state_differs";
+        assertThat(severity()).isEqualTo(Severity.CRITICAL);
+    }
+
+    @Test
     void aFenceIsCriticalEvenIfTheLeaderDoesNotAnswer() {
         one.alarms = two.alarms = three.alarms = List.of(new Alarm("corrupt_alarm", "fenced", "use the copy"));
         assertThat(newest().causes()).extracting(Cause::next).containsExactly("use the copy");

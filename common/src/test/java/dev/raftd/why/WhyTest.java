@@ -9,6 +9,7 @@ import dev.raftd.api.Evidence.Writer;
 import dev.raftd.api.Evidence;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.Why.WhyQuestion;
+import static org.assertj.core.api.Assertions.tuple;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +32,25 @@ class WhyTest extends ThreeMembers {
         two.alarms = List.of(new Alarm("too_many_connections", "member 2 rejects new clients", "close unused connections"));
         assertThat(newest().first().code()).isEqualTo(CauseCode.ALARM);
         assertThat(newest().first().member()).isEqualTo(2);
+    }
+
+    @Test
+    void aMembersOwnFaultReplacesTheGuessAboutItsNetwork() {
+        one.lastHeard(3, 6_000).match(3, 110);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.ONE_WAY);
+        three.alarms = List.of(new Alarm("entries_missing", "durable entries were lost", "replace it"));
+        assertThat(newest().causes()).extracting(Cause::member, Cause::sentence)
+                .containsExactly(tuple(3L, "entries_missing: durable entries were lost"));
+    }
+
+    @Test
+    void alarmsAreShownWithoutALeaderButAfterTheReasonForThat() {
+        two.lead = 0;
+        two.alarms = List.of(new Alarm("tls_reload_failed", "cannot reload", "correct the file"));
+        List<Cause> causes = Why.diagnose(new ClusterEvidence(List.of(two.evidence()),
+                List.of(silent(1, SilentMember.FailureKind.REFUSED), silent(3, SilentMember.FailureKind.REFUSED))), new WhyQuestion.Newest()).causes();
+        assertThat(causes.getFirst().code()).isNotEqualTo(CauseCode.ALARM);
+        assertThat(causes.getLast().next()).isEqualTo("correct the file");
     }
 
     @Test

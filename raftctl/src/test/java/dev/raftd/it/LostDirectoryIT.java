@@ -51,6 +51,27 @@ final class LostDirectoryIT {
     }
 
     @Test
+    void aClusterContinuesWhenItsDirectoriesAreBackAndKeepsThemLockedAfterACleanUp() throws Exception {
+        List<Member> members = machines.found(urls);
+        machines.shell("for n in 1 2 3; do mv \"data $n\" away$n; done");
+        for (Member member : members) {
+            machines.await("the loss", () -> !member.status().alarms().isEmpty());
+        }
+        machines.shell("for n in 1 2 3; do ln -s away$n \"data $n\"; done; find away? -empty -delete");
+        for (int i = 0; i < members.size(); i++) {
+            Member member = members.get(i);
+            machines.await("the return", () -> !member.isRunning() || member.status().alarms().isEmpty());
+            if (!member.isRunning()) {
+                // it was preparing a segment at that moment
+                assertThat(member.awaitExit()).isEqualTo(ExitStatus.RESTART);
+                machines.start(i + 1, urls);
+            }
+        }
+        machines.shell("! raftd recover set-aside away1 2> refusal; grep 'another raftd process' refusal");
+        machines.write(members.getFirst(), "later");
+    }
+
+    @Test
     void aLeaderHandsOverAndRepairsItself() throws Exception {
         List<Member> members = machines.found(urls, "--self-repair");
         Member leader = members.getFirst();

@@ -124,7 +124,7 @@ public final class Raftd implements StartHost.Attempt {
     @Override
     public StoreState load(Bootstrap bootstrap) {
         Opened data = requireNonNull(opened);
-        MemberFiles files = MemberFiles.start(data.dir, data.recovered, new SecureRandom()::nextLong, data.owned::isKnownLost);
+        MemberFiles files = MemberFiles.start(data.dir, data.recovered, new SecureRandom()::nextLong, data.owned::missesChange);
         started.add(files.peerFile());
         data.owned.pin(data.recovered);
         MemberParts parts = new MemberParts(data.configs, files, data.preload, bootstrap, host, data.outputs);

@@ -4,6 +4,7 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.Member;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.condition.Effects;
 import dev.raftd.server.transport.FanOut.PeerAnswer;
 import dev.raftd.why.Cause;
 import dev.raftd.why.CauseCode;
@@ -11,7 +12,7 @@ import dev.raftd.why.ClusterEvidence;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.ClusterEvidence.SilentMember.FailureKind;
 import dev.raftd.why.Diagnosis;
-import dev.raftd.why.Why;
+import dev.raftd.why.HealthCheck;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.util.ArrayList;
@@ -22,12 +23,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of the whole cluster, as one member finds it by asking the others.
 ///
-/// @param member the member that asked
-/// @param causes those of `raftctl why`, most urgent first
-record Overview(long member, boolean healthy, String headline, List<Cause> causes, List<MemberState> members) {
+/// @param member   the member that asked
+/// @param severity that of `raftctl why --check`
+/// @param causes   those of `raftctl why`, most urgent first
+record Overview(long member, boolean healthy, HealthCheck.Severity severity, String headline, List<Cause> causes, List<MemberState> members) {
     /// @param label  how the causes name the member
+    /// @param serves whether it answered, and has no condition that takes it out of service
     /// @param status null if the member or its raft loop did not answer
-    record MemberState(long id, String label, @Nullable String name, boolean learner, boolean answered, @Nullable StatusResponse status) {}
+    record MemberState(long id, String label, @Nullable String name, boolean learner, boolean answered, boolean serves,
+            @Nullable StatusResponse status) {}
 
     static Overview of(Evidence own, List<PeerAnswer<Member, Evidence>> answers) {
         List<Evidence> evidence = new ArrayList<>(List.of(own));
@@ -40,12 +44,13 @@ record Overview(long member, boolean healthy, String headline, List<Cause> cause
                 silent.add(silent(answer));
             }
         }
-        Diagnosis diagnosis = Why.diagnose(new ClusterEvidence(evidence, silent), new Why.WhyQuestion.Newest());
+        HealthCheck check = HealthCheck.of(new ClusterEvidence(evidence, silent));
+        Diagnosis diagnosis = check.diagnosis();
         Member self = own.members().stream().filter(member -> member.id() == own.id()).findFirst()
                 .orElseGet(() -> new Member(own.id(), "", null, true, false));
         List<MemberState> members = Stream.concat(Stream.of(self), answers.stream().map(PeerAnswer::member))
                 .sorted(Comparator.comparing(Member::id, Long::compareUnsigned)).map(member -> state(member, evidence)).toList();
-        return new Overview(own.id(), diagnosis.healthy(), diagnosis.headline(),
+        return new Overview(own.id(), diagnosis.healthy(), check.severity(), diagnosis.headline(),
                 diagnosis.causes().stream().map(Overview::forPeerPort).toList(), members);
     }
 
@@ -72,6 +77,7 @@ record Overview(long member, boolean healthy, String headline, List<Cause> cause
     private static MemberState state(Member member, List<Evidence> evidence) {
         Evidence found = evidence.stream().filter(e -> e.id() == member.id()).findFirst().orElse(null);
         return new MemberState(member.id(), MemberIds.member(member.id()), member.name(), member.learner(), found != null,
+                found != null && !Effects.any(found, effects -> effects.severity == Effects.Severity.MEMBER),
                 found == null ? null : found.status());
     }
 }

@@ -4,12 +4,14 @@ import dev.raftd.api.Alarm;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.api.TransferResponse;
+import dev.raftd.condition.AlarmText;
 import dev.raftd.condition.Effects;
+import dev.raftd.condition.MemberCondition;
 import dev.raftd.server.admin.EtcdVersion;
 import dev.raftd.server.etcd.CompactionHash.RevisionHash;
 import dev.raftd.server.gate.Access;
 import dev.raftd.server.gate.Gate;
-import dev.raftd.server.gate.MaintenanceGate;
+import dev.raftd.server.gate.MaintenanceGate.StoreSummary;
 import dev.raftd.server.grpc.GrpcCall;
 import dev.raftd.server.grpc.GrpcException;
 import dev.raftd.server.grpc.GrpcMethod;
@@ -21,12 +23,12 @@ import dev.raftd.server.kv.StoreRefusal;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.memory.Budget;
 import dev.raftd.server.reply.Failure;
-import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -82,9 +84,25 @@ final class MaintenanceService {
     }
 
     private void status(EtcdApi.StatusRequest request, GrpcCall call) {
-        gate.maintenance().summary(call.caller(), true,
-                CallReply.of(call, store -> gate.inspection().status(call.caller(), CallReply.of(call,
-                        s -> call.respond(status(s, store.revision(), store.bytes()).addAllErrors(errors(s, store.alarms())).build())))));
+        report(call, true,
+                (s, store) -> call.respond(status(s, store.revision(), store.bytes()).addAllErrors(errors(s, store.alarms())).build()));
+    }
+
+    /// A member with a fault of its own must still report it, even if it cannot catch up, or its store is wrong.
+    private void report(GrpcCall call, boolean serializable, BiConsumer<StatusResponse, StoreSummary> answer) {
+        gate.maintenance().summary(call.caller(), serializable, result -> {
+            ErrorCode error = result instanceof Result.Failed<StoreSummary>(Failure failure) ? failure.code() : null;
+            Effects refusal = Effects.ofRefusal(String.valueOf(error));
+            if (refusal.isStoreWrong()) {
+                gate.inspection().status(call.caller(),
+                        CallReply.of(call, s -> answer.accept(s, new StoreSummary(s.store().revision(), s.store().size().bytes(), List.of()))));
+            } else if (!serializable && (error == ErrorCode.NO_SPACE || refusal.service == Effects.Service.RESCUE)) {
+                call.execute(() -> report(call, true, answer));
+            } else {
+                CallReply.<StoreSummary>of(call, store -> gate.inspection().status(call.caller(), CallReply.of(call, s -> answer.accept(s, store))))
+                        .answer(result);
+            }
+        });
     }
 
     private EtcdApi.StatusResponse.Builder status(StatusResponse s, long revision, long storedBytes) {
@@ -107,7 +125,7 @@ final class MaintenanceService {
     /// Lists the member's own alarms, the alarms that clients raised, and an error if there is no leader.
     private static List<String> errors(StatusResponse s, List<StoreAlarm> raised) {
         List<String> errors = new ArrayList<>(s.alarms().stream()
-                .filter(alarm -> Effects.of(alarm).etcd != Effects.Etcd.NOTHING)
+                .filter(alarm -> Effects.of(alarm).etcd.isOwn())
                 .map(Alarm::detail).toList());
         raised.stream().map(MaintenanceService::toProto)
                 .forEach(alarm -> errors
@@ -121,23 +139,10 @@ final class MaintenanceService {
     /// Clients can raise and clear the alarms in the store. A member's own alarms are cleared when their cause disappears.
     private void alarm(EtcdApi.AlarmRequest request, GrpcCall call) {
         switch (request.getAction()) {
-            case GET, UNRECOGNIZED -> listAlarms(request, call);
+            case GET, UNRECOGNIZED -> report(call, false, (s, store) -> respond(call, request.getAlarm(), activeAlarms(s, store.alarms())));
             case ACTIVATE -> setAlarm(request, true, call);
             case DEACTIVATE -> setAlarm(request, false, call);
         }
-    }
-
-    private void listAlarms(EtcdApi.AlarmRequest request, GrpcCall call) {
-        Reply<MaintenanceGate.StoreSummary> reply = CallReply.of(call, store -> gate.inspection().status(call.caller(),
-                CallReply.of(call, s -> respond(call, request.getAlarm(), activeAlarms(s, store.alarms())))));
-        gate.maintenance().summary(call.caller(), false, result -> {
-            if (result instanceof Result.Failed<MaintenanceGate.StoreSummary>(Failure failure) && failure.code() == ErrorCode.NO_SPACE) {
-                // a member with a full disk cannot catch up, but must still report its alarm
-                call.execute(() -> gate.maintenance().summary(call.caller(), true, reply));
-            } else {
-                reply.answer(result);
-            }
-        });
     }
 
     private void setAlarm(EtcdApi.AlarmRequest request, boolean active, GrpcCall call) {
@@ -168,13 +173,18 @@ final class MaintenanceService {
     /// Combines this member's own alarms with those in the store. If the store has a NOSPACE alarm, the member's own is omitted.
     private static List<EtcdApi.AlarmMember> activeAlarms(StatusResponse s, List<StoreAlarm> raised) {
         boolean noSpace = raised.stream().anyMatch(alarm -> alarm.cause() == StoreAlarm.AlarmCause.NO_SPACE);
-        Stream<EtcdApi.AlarmMember> localAlarms = s.alarms().stream().map(a -> switch (Effects.of(a).etcd) {
-            case NOSPACE -> noSpace ? EtcdApi.AlarmType.NONE : EtcdApi.AlarmType.NOSPACE;
-            case CORRUPT -> EtcdApi.AlarmType.CORRUPT;
-            case NOTHING, ERROR -> EtcdApi.AlarmType.NONE;
-        }).filter(type -> type != EtcdApi.AlarmType.NONE)
-                .map(type -> EtcdApi.AlarmMember.newBuilder().setMemberID(s.self().id()).setAlarm(type).build());
-        return Stream.concat(localAlarms, raised.stream().map(MaintenanceService::toProto)).distinct().toList();
+        Stream<StoreAlarm> local = s.alarms().stream().flatMap(alarm -> switch (Effects.of(alarm).etcd) {
+            case NOSPACE -> noSpace ? Stream.empty() : Stream.of(new StoreAlarm(s.self().id(), StoreAlarm.AlarmCause.NO_SPACE));
+            case CORRUPT -> Stream.of(new StoreAlarm(s.self().id(), StoreAlarm.AlarmCause.CORRUPT));
+            case OTHERS_CORRUPT -> minority(alarm).map(id -> new StoreAlarm(id, StoreAlarm.AlarmCause.CORRUPT));
+            case NOTHING, ERROR -> Stream.empty();
+        });
+        return Stream.concat(local, raised.stream()).distinct().map(MaintenanceService::toProto).toList();
+    }
+
+    private static Stream<Long> minority(Alarm alarm) {
+        List<Long> ids = AlarmText.facts(alarm, MemberCondition.StoresDiffer.class).minority();
+        return ids.isEmpty() ? Stream.of(0L) : ids.stream();
     }
 
     private static EtcdApi.AlarmMember toProto(StoreAlarm alarm) {

@@ -2,6 +2,7 @@ package dev.raftd.server.process;
 
 import dev.raftd.InvariantError;
 import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.replica.DirectoryReturnedException;
 import dev.raftd.server.replica.DiskStalledException;
 import dev.raftd.server.replica.NewerFormatException;
 import dev.raftd.server.replica.UnreadableStoreException;
@@ -23,6 +24,8 @@ public record ExitReason(String code, String message, int exitStatus) {
             case InvariantError i -> new ExitReason("bug", "an invariant is broken: " + i.getMessage(), ExitStatus.BUG);
             case DiskStalledException d -> new ExitReason("disk_stalled", d.getMessage() + "; check the disk, then restart",
                     ExitStatus.DISK_STALLED);
+            case DirectoryReturnedException d -> new ExitReason("directory_returned", d.getMessage() + "; start the member again",
+                    ExitStatus.RESTART);
             case RecoveryException r -> new ExitReason(r.code().name().toLowerCase(Locale.ROOT), r.getMessage(), exitStatus(r));
             case UnreadableStoreException u -> new ExitReason("corrupt", u.getMessage(), ExitStatus.CORRUPT);
             case StateDiffersException s -> new ExitReason("state_differs", s.getMessage(), ExitStatus.CORRUPT);

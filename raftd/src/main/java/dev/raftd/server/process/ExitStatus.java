@@ -18,6 +18,8 @@ public final class ExitStatus {
     public static final int IO_ERROR = 74;
     /// A disk write did not complete in time.
     public static final int DISK_STALLED = 75;
+    /// The cause of a condition has ended, but the member cannot continue in place.
+    public static final int RESTART = 75;
     /// With `--self-repair`: the running member found that its data is damaged or outdated, and repairs it at its next start.
     public static final int NEEDS_REPAIR = 75;
     /// The data directory belongs to another member or cluster, has a newer format, or has lost data: it was emptied, replaced, or restored

@@ -111,6 +111,9 @@ public final class AddressKeeper {
             own.checked(Standing.WITHDRAWN);
             return;
         }
+        if (own.standing("") == Standing.WITHDRAWN) {
+            own.checked(Standing.UNCHECKED);
+        }
         if (stored == null || !replica.recovered().isDone()) {
             return;
         }

@@ -1,5 +1,6 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.condition.Effects;
 import dev.raftd.condition.MemberCondition;
 import dev.raftd.server.storage.OwnedDirectory;
 import dev.raftd.server.storage.StorageException;
@@ -8,8 +9,8 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Takes a member out of service when it loses its data directory. The process keeps running, because its open files and its memory may
-/// be the last copy of the data. Thread-safe.
+/// Takes a member out of service while its data directory is lost. The process keeps running, because its open files and its memory may
+/// be the last copy of the data. If the directory returns, the member continues, or exits for a restart if it has missed a change. Thread-safe.
 public final class DirectoryWatch implements FatalHandler {
     public static final long PERIOD_MILLIS = 500;
     /// A leader without a quorum steps down within two election timeouts.
@@ -31,7 +32,7 @@ public final class DirectoryWatch implements FatalHandler {
     /// Ends the process, unless the failure follows from the loss of the directory.
     @Override
     public void halt(Throwable cause) {
-        if (!(cause instanceof StorageException) || check() == null) {
+        if (!(cause instanceof StorageException) || !followsFromLoss()) {
             exit.halt(cause);
         }
     }
@@ -40,6 +41,9 @@ public final class DirectoryWatch implements FatalHandler {
     public Task task(boolean repairsItself) {
         return Task.of("the check of the data directory", "directory", 0, PERIOD_MILLIS, () -> {
             String loss = check();
+            if (loss == null && directory.hasMissedChange()) {
+                exit.halt(new DirectoryReturnedException());
+            }
             if (loss != null && repairsItself && isDispensable(Objects.requireNonNull(member.get()))) {
                 exit.halt(new StorageException(StorageException.StorageFault.CORRUPT, loss, "The other members have the data."));
             }
@@ -53,12 +57,28 @@ public final class DirectoryWatch implements FatalHandler {
         return replica.ignoredLeaderTick - withdrawnTick >= (long) PROOF_TIMEOUTS * replica.config.timing().electionTicks();
     }
 
-    private @Nullable String check() {
+    private synchronized boolean followsFromLoss() {
         Replica replica = member.get();
         String loss = replica == null ? null : directory.findLoss();
         if (replica != null && loss != null) {
-            replica.conditions().raise(new MemberCondition.DirectoryLost(loss, replica.config.self().clientUrl()));
+            withdraw(replica, loss);
+        }
+        return loss != null && directory.missesChange();
+    }
+
+    private synchronized @Nullable String check() {
+        Replica replica = Objects.requireNonNull(member.get());
+        String loss = directory.check();
+        if (loss != null) {
+            withdraw(replica, loss);
+        } else if (replica.conditions().has(Effects.DIRECTORY_LOST) && !directory.hasMissedChange()) {
+            withdrawnTick = Long.MAX_VALUE;
+            replica.conditions().clear(Effects.DIRECTORY_LOST);
         }
         return loss;
+    }
+
+    private static void withdraw(Replica replica, String loss) {
+        replica.conditions().raise(new MemberCondition.DirectoryLost(loss, replica.config.self().clientUrl()));
     }
 }

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaseKeeper {
     private final ReadyProcessor processor;
     private final LeaseClock leases;
+    private boolean hasRefused;
     /// Lease requests of this turn. They run after the turn's ticks: if the process was paused, the tick counter is outdated until then.
     private final List<Runnable> leaseRequests = new ArrayList<>();
 
@@ -49,7 +50,15 @@ final class LeaseKeeper {
     boolean expire() {
         // a leader that rejects renewals, or whose store is wrong, must not delete keys
         if (!processor.isOpen()) {
+            hasRefused = true;
             return false;
+        }
+        if (hasRefused) {
+            // the leases get the time that a new leader would give them
+            hasRefused = false;
+            leases.follow();
+            var _ = leases.ticked(processor.tick());
+            processor.startLeaseClock();
         }
         FollowState follow = processor.view().store().follow();
         List<Lease> expired = follow == null ? leases.ticked(processor.tick()) : leases.ticked(processor.tick(), follow::inherits);

@@ -58,7 +58,7 @@ final class LogWriter {
         /// The disk became full, or has free space again.
         void full(boolean full);
 
-        /// False ends all writing, and with it all votes and acknowledgements. Any thread.
+        /// False holds back all writing, and with it all votes and acknowledgements. Any thread.
         default boolean mayWrite() {
             return true;
         }
@@ -174,10 +174,6 @@ final class LogWriter {
 
     /// Wakes the log writer if there is work that [#enqueue] left waiting.
     void ticked() {
-        if (!listener.mayWrite()) {
-            // a failed write may have ended the thread
-            queue.clear();
-        }
         if (!queue.isEmpty()) {
             wakeUps.release();
         }

@@ -647,15 +647,19 @@ final class ReadyProcessor implements ReadyHandler {
         Invariant.check(view.store().appliedIndex() >= before, "the store goes back from index %d to %d", before,
                 view.store().appliedIndex());
         events.applied(view);
+        startLeaseClock();
+        reads.applied(view.store().appliedIndex());
+        if (membersMayDiffer) {
+            updatePeers();
+        }
+    }
+
+    void startLeaseClock() {
         // an unapplied entry of an earlier term could be the renewal that removes a lease's checkpoint; a copy's leases have no clock
         if (view.leads() && applier.term() == view.term() && leases.checkpoints() == null && !view.store().isCopy()) {
             try (StoreView store = applier.view()) {
                 leases.lead(view.term(), store.leases(), store.leaseCheckpoints());
             }
-        }
-        reads.applied(view.store().appliedIndex());
-        if (membersMayDiffer) {
-            updatePeers();
         }
     }
 

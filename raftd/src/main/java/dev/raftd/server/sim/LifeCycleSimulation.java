@@ -18,6 +18,9 @@ import java.util.Optional;
 /// | `KNOWS_ITS_PLACE`, `NO_REGROUPING` | a member reports its move; members that have all moved elect no leader before an operator agrees |
 /// | `NOT_DISPLACED` | a clone is refused, and neither stops nor replaces its member |
 /// | `OWN_DIRECTORY` | a second after its directory is lost, a member neither serves nor writes; it keeps running, and does not lead |
+/// | `CONDITION_ENDS`, `HARMLESS` | a condition ends with its cause; a clean-up of files without data raises none |
+/// | `OWN_FAULT`, `OWN_REASON` | etcd's API blames no healthy member; `why` shows a member's own fault before a guess about its network |
+/// | `CRITICAL` | if no member serves, the severity is critical |
 public final class LifeCycleSimulation {
     private static final int EPISODES = 3;
     private static final long FENCE = 42;
@@ -73,6 +76,11 @@ public final class LifeCycleSimulation {
             }
             disturb();
         }
+        places.awaitEndOfConditions();
+        places.tidyUp();
+        places.returnDirectories();
+        scene.recover();
+        places.awaitEndOfConditions();
     }
 
     private void disturb() {

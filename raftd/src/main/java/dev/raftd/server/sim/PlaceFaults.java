@@ -18,12 +18,14 @@ final class PlaceFaults {
     private final RepairWorld world;
     private final RepairScene scene;
     private final SeededRandom random;
+    private final ConditionRules conditions;
     private long lastAddress = 10;
 
     PlaceFaults(RepairWorld world, RepairScene scene, SeededRandom random) {
         this.world = world;
         this.scene = scene;
         this.random = random;
+        conditions = new ConditionRules(world);
         world.checksPlaces = true;
         world.unusedAddresses = random.pick(List.of(Presence.NO_MEMBER, Presence.SILENT));
     }
@@ -40,6 +42,7 @@ final class PlaceFaults {
         moved.forEach(RepairMachine::start);
         scene.pass(5 * SECOND);
         check(moved.stream().allMatch(machine -> hasAlarm(machine, CauseCode.MEMBER_MOVED)), "KNOWS_ITS_PLACE", "a move is not reported");
+        conditions.checkReports(moved);
         if (moved.size() == world.machines.size()) {
             check(leaders().isEmpty(), "NO_REGROUPING", "members that may be copies elect a leader");
         } else if (rotates || world.unusedAddresses == Presence.NO_MEMBER) {
@@ -98,6 +101,7 @@ final class PlaceFaults {
         check(world.running().equals(originals), "NOT_DISPLACED", "a clone has stopped a member");
         check(world.clones.stream().allMatch(clone -> new AddressFiles(clone.disk()).duplicate() != null), "NOT_DISPLACED",
                 "a clone is not refused");
+        conditions.checkReports(List.of());
         // the clones keep restarting while their members do
         scene.disturb(List.of());
         scene.recover();
@@ -123,10 +127,39 @@ final class PlaceFaults {
         check(machine.disk().operations() == operations && files.entrySet().stream()
                 .allMatch(file -> Arrays.equals(file.getValue(), replacement.contents().get(file.getKey()))), "OWN_DIRECTORY",
                 machine.name + " writes after the loss of its directory");
+        conditions.checkReports(List.of(machine));
         if (machine.repairsItself && isDeleted) {
             scene.await("the exit of " + machine.name + " for its repair", () -> !member.equals(machine.member()));
         }
         world.coverage.hit("directory lost");
+    }
+
+    /// Takes the directories of some running members away, and puts them back.
+    void returnDirectories() {
+        List<RepairMachine> machines = scene.pick(1 + random.below(3));
+        machines.forEach(machine -> machine.disk().moveAway(true));
+        scene.pass(random.scaled(SECOND / 10, 5 * SECOND));
+        conditions.checkReports(machines);
+        machines.forEach(machine -> machine.disk().moveAway(false));
+        scene.pass(SECOND);
+        check(world.running().stream().noneMatch(member -> member.replica.refusesRequests()), "CONDITION_ENDS",
+                "a member stays out of service, although its directory is back");
+        world.coverage.hit(world.running().size() == world.machines.size() ? "directory returned in place" : "restart after a return");
+    }
+
+    /// Deletes the files that hold no data from the directories of all running members.
+    void tidyUp() {
+        List<RepairMember> members = world.running();
+        for (RepairMachine machine : world.machines) {
+            machine.disk().deleteAll(name -> name.endsWith(".spare") || List.of("reserve", "exit").contains(name));
+        }
+        scene.pass(5 * SECOND);
+        check(world.running().equals(members) && conditions.haveEnded(), "HARMLESS", "a clean-up stops a member, or raises an alarm");
+        world.coverage.hit("directories tidied up");
+    }
+
+    void awaitEndOfConditions() {
+        check(scene.passUntil(10 * SECOND, conditions::haveEnded), "CONDITION_ENDS", "a condition outlasts its cause");
     }
 
     /// Gives each member the time to note its address.

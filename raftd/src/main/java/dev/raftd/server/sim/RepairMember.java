@@ -1,7 +1,5 @@
 package dev.raftd.server.sim;
 
-import dev.raftd.server.replica.AuthListener;
-import dev.raftd.server.inspect.Inspector;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.raft.Logger;
@@ -12,6 +10,7 @@ import dev.raftd.server.archive.CommitHistory;
 import dev.raftd.server.follow.CopyDriver;
 import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.incarnation.Occupant;
+import dev.raftd.server.inspect.Inspector;
 import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.membership.PeerProbe;
 import dev.raftd.server.process.ExitReason;
@@ -22,7 +21,9 @@ import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairRequest;
 import dev.raftd.server.replica.AddressKeeper;
 import dev.raftd.server.replica.ArchivedReplica;
+import dev.raftd.server.replica.AuthListener;
 import dev.raftd.server.replica.Bootstrap;
+import dev.raftd.server.replica.DirectoryReturnedException;
 import dev.raftd.server.replica.DirectoryWatch;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.ReplicaConfig;
@@ -89,7 +90,7 @@ final class RepairMember implements Transport, ReplicaView {
         id = dir.identity().memberId();
         clusterId = dir.identity().clusterId();
         snapshots = new SnapshotFiles(recovered.snapshots());
-        files = MemberFiles.start(dir, recovered, world.random::nextLong, owned::isKnownLost);
+        files = MemberFiles.start(dir, recovered, world.random::nextLong, owned::missesChange);
         known = files.knownPeers();
         addresses = new SimAddresses(world, machine, id, new PeerDirectory(id, this::isRemoved));
         directory = owned;
@@ -191,7 +192,7 @@ final class RepairMember implements Transport, ReplicaView {
         ExitReason reason = ExitReason.of(cause);
         boolean isClone = reason.code().equals(CauseCode.DUPLICATE_MEMBER.toString());
         RepairWorld.check(!isClone || world.clones.contains(machine), "NOT_DISPLACED", machine.name + " takes itself for a clone");
-        if (isClone || (reason.exitStatus() == ExitStatus.CORRUPT && hasAlarm(CauseCode.DIRECTORY_LOST))) {
+        if (isClone || cause instanceof DirectoryReturnedException || (reason.exitStatus() == ExitStatus.CORRUPT && hasAlarm(CauseCode.DIRECTORY_LOST))) {
             machine.exit(reason);
             return;
         }

@@ -11,8 +11,10 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +83,8 @@ public final class SimDisk implements Disk {
     private final TreeMap<String, SimFile> durableFiles = new TreeMap<>();
     private final TreeMap<String, SimDisk> durableDirectories = new TreeMap<>();
     private final List<NameChange> pending = new ArrayList<>();
-    private boolean locked;
+    private final Set<String> locked = new TreeSet<>();
+    private boolean isAway;
 
     public SimDisk() {
         this(new SimMachine(), "/sim");
@@ -117,7 +120,7 @@ public final class SimDisk implements Disk {
 
     /// Releases the lock after its process has ended, while the machine keeps running.
     public void unlock() {
-        locked = false;
+        locked.clear();
     }
 
     /// Makes all further operations fail.
@@ -351,7 +354,20 @@ public final class SimDisk implements Disk {
 
     @Override
     public @Nullable Object fileKey(String name) {
-        return files.get(name);
+        return isAway ? null : files.get(name);
+    }
+
+    /// Deletes files in all directories, as another process would.
+    void deleteAll(Predicate<String> name) {
+        files.keySet().removeIf(name);
+        durableFiles.keySet().removeIf(name);
+        directories.values().forEach(directory -> directory.deleteAll(name));
+    }
+
+    /// Makes the path lead to none of the files, or to the same ones again.
+    public void moveAway(boolean away) {
+        isAway = away;
+        directories.values().forEach(directory -> directory.moveAway(away));
     }
 
     /// Deletes everything, as another process would, and puts the files of `other` in its place. Open files stay usable.
@@ -411,11 +427,7 @@ public final class SimDisk implements Disk {
     @Override
     public @Nullable Closeable lock(String name) {
         machine.requireUp();
-        if (locked) {
-            return null;
-        }
-        locked = true;
-        return () -> locked = false;
+        return locked.add(name) ? () -> locked.remove(name) : null;
     }
 
     @Override

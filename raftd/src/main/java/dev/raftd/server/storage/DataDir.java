@@ -9,13 +9,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A member's data directory. Opening it takes the lock and verifies the owner.
 ///
-///     LOCK        locked while raftd is running
+///     LOCK        locked while raftd is running, like `peers`, which clean-up jobs do not take for an unused file
 ///     identity    member, cluster, format version, checksum; written last when the directory is created
 ///     incarnation the directory id, the start counter, and recent start ids
 ///     epoch       takes the place of `incarnation` in a directory that release 77fb2349 created
@@ -55,6 +56,7 @@ public final class DataDir implements AutoCloseable {
     private final Disk root;
     private final Identity identity;
     private final Closeable lock;
+    private Closeable peersLock = () -> {};
     private boolean isNew;
 
     DataDir(Disk root, Identity identity, Closeable lock, boolean isNew) {
@@ -86,7 +88,7 @@ public final class DataDir implements AutoCloseable {
     }
 
     static Closeable lock(Disk root) throws IOException {
-        Closeable lock = root.lock(LOCK);
+        Closeable lock = lockIfFree(root);
         if (lock == null) {
             throw new StorageException(StorageFault.LOCKED, "another raftd process is using the data directory " + root.path(""),
                     "Stop it, or use another directory for this member.");
@@ -111,14 +113,26 @@ public final class DataDir implements AutoCloseable {
 
     /// Keeps other processes from opening the directory. Returns null if one already has.
     public static @Nullable Closeable lockIfFree(Disk root) throws IOException {
-        return root.lock(LOCK);
+        Closeable lock = root.lock(LOCK);
+        if (lock == null || !DataDirRewrite.has(root, PEERS)) {
+            return lock;
+        }
+        boolean isFree = false;
+        try (Closeable peers = root.lock(PEERS)) {
+            isFree = peers != null;
+        } finally {
+            if (!isFree) {
+                lock.close();
+            }
+        }
+        return isFree ? lock : null;
     }
 
     /// Whether a running member uses the directory.
     ///
     /// @throws StorageException IO
     public static boolean isLocked(Disk root) {
-        try (Closeable lock = root.lock(LOCK)) {
+        try (Closeable lock = lockIfFree(root)) {
             return lock == null;
         } catch (IOException e) {
             throw StorageException.of(e, "cannot check " + root.path(LOCK));
@@ -326,7 +340,10 @@ public final class DataDir implements AutoCloseable {
     /// @throws StorageException CORRUPT, NO_SPACE, IO
     public SmallFile peers(int bytesMax) {
         try {
-            return SmallFile.open(root, PEERS, identity.clusterId(), bytesMax, new byte[0]);
+            SmallFile file = SmallFile.open(root, PEERS, identity.clusterId(), bytesMax, new byte[0]);
+            // last, because closing any descriptor of a file releases its lock
+            peersLock = Objects.requireNonNullElse(root.lock(PEERS), peersLock);
+            return file;
         } catch (IOException e) {
             throw StorageException.of(e, "cannot open " + root.path(PEERS));
         }
@@ -442,8 +459,8 @@ public final class DataDir implements AutoCloseable {
     /// Releases the lock. Close the log first.
     @Override
     public void close() {
-        try {
-            lock.close();
+        try (lock) {
+            peersLock.close();
         } catch (IOException e) {
             throw StorageException.of(e, "cannot unlock " + root.path(LOCK));
         }

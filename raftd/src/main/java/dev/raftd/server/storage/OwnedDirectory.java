@@ -9,18 +9,19 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Notices that the data directory of a running member was deleted, moved or replaced, and then refuses every access by name. Open files
-/// cannot reveal that, because they stay usable without a name. Thread-safe.
+/// Notices that the data directory of a running member was deleted, moved or replaced, and refuses every access by name until it is back.
+/// Open files cannot reveal that, because they stay usable without a name. Thread-safe.
 public final class OwnedDirectory {
-    private static final List<String> OPEN_IN_ROOT = List.of(DataDir.LOCK, DataDir.PEERS);
-
     private final Disk root;
-    /// Those files and the segments. They are open, so the file system cannot give their keys to other files.
+    /// The file of peers and the segments. They are open, so the file system cannot give their keys to other files.
     private final Map<String, PinnedFile> openFiles = new ConcurrentSkipListMap<>();
     private final Map<String, PinnedFile> snapshots = new ConcurrentSkipListMap<>();
     /// Null until [#pin].
     private volatile @Nullable String incarnation;
     private volatile @Nullable String loss;
+    /// The log may then differ anywhere, so the loss is final.
+    private volatile boolean wasOverwritten;
+    private volatile boolean hasMissedChange;
     private @Nullable Object rootKey;
     private @Nullable LogSample endOfLog;
 
@@ -46,7 +47,7 @@ public final class OwnedDirectory {
             endOfLog = new LogSample(root.directory(DataDir.WAL), end);
             for (Disk directory : List.of(root, root.directory(DataDir.WAL), root.directory(DataDir.SNAPSHOTS))) {
                 for (Disk.FileSize file : directory.list()) {
-                    if (!directory.equals(root) || OPEN_IN_ROOT.contains(file.name())) {
+                    if (!directory.equals(root) || file.name().equals(DataDir.PEERS)) {
                         remember(directory, file.name());
                     }
                 }
@@ -69,7 +70,7 @@ public final class OwnedDirectory {
 
     private void remember(Disk directory, String name) throws IOException {
         boolean isSnapshot = name.endsWith(SnapshotFormat.SUFFIX);
-        Object key = isSnapshot || OPEN_IN_ROOT.contains(name) || name.endsWith(SegmentFormat.SEGMENT_SUFFIX)
+        Object key = isSnapshot || name.equals(DataDir.PEERS) || name.endsWith(SegmentFormat.SEGMENT_SUFFIX)
                 ? directory.fileKey(name)
                 : null;
         if (key != null) {
@@ -82,16 +83,26 @@ public final class OwnedDirectory {
         snapshots.remove(path);
     }
 
-    public boolean isKnownLost() {
+    /// Whether the directory is known to be lost. If so, the caller leaves a change undone, and the member cannot continue in place.
+    public synchronized boolean missesChange() {
+        hasMissedChange |= loss != null;
         return loss != null;
     }
 
-    /// Looks at the directory, and returns what has happened to it; null if no loss shows. A loss is final.
-    public @Nullable String findLoss() {
+    public boolean hasMissedChange() {
+        return hasMissedChange;
+    }
+
+    /// Looks at the directory, and returns what has happened to it; null if no loss shows. Only [#check] ends a loss.
+    public synchronized @Nullable String findLoss() {
+        return loss == null ? check() : loss;
+    }
+
+    /// Like [#findLoss], but also notices that the member's files are back in their place.
+    public synchronized @Nullable String check() {
         try {
-            String found = loss != null || incarnation == null ? null : compare();
-            if (found != null) {
-                loss = found;
+            if (incarnation != null && !wasOverwritten) {
+                loss = compare();
             }
         } catch (IOException | StorageException e) {
             // a failing disk stops the member at its next write, and a lack of file descriptors passes
@@ -109,8 +120,8 @@ public final class OwnedDirectory {
                 return path + " was deleted, moved or replaced";
             }
         }
-        if (root.fileKey(DataDir.IDENTITY) == null || !readIncarnation().equals(incarnation)
-                || Objects.requireNonNull(endOfLog).isOverwritten()) {
+        wasOverwritten = Objects.requireNonNull(endOfLog).isOverwritten();
+        if (wasOverwritten || root.fileKey(DataDir.IDENTITY) == null || !readIncarnation().equals(incarnation)) {
             return "the files in " + root.path("") + " were deleted or overwritten";
         }
         // one missing snapshot is no loss, because a start can use the other
@@ -120,7 +131,15 @@ public final class OwnedDirectory {
                 return null;
             }
         }
-        return known.isEmpty() ? null : "the snapshots in " + root.path(DataDir.SNAPSHOTS) + " were deleted or moved";
+        if (!known.isEmpty()) {
+            return "the snapshots in " + root.path(DataDir.SNAPSHOTS) + " were deleted or moved";
+        }
+        if (rootKey != null && root.fileKey(DataDir.SNAPSHOTS) == null) {
+            // clean-up jobs delete empty directories
+            root.directory(DataDir.SNAPSHOTS);
+            root.sync();
+        }
+        return null;
     }
 
     /// Looks the file up again at the end, because the member itself may have deleted it meanwhile.
@@ -152,9 +171,10 @@ public final class OwnedDirectory {
 
         @Override
         public void rename(String from, String to) throws IOException {
+            Disk owned = owned();
             forget(path(from));
             forget(path(to));
-            owned().rename(from, to);
+            owned.rename(from, to);
             if (!isRoot) {
                 remember(directory, to);
             }
@@ -162,8 +182,9 @@ public final class OwnedDirectory {
 
         @Override
         public void delete(String name) throws IOException {
+            Disk owned = owned();
             forget(path(name));
-            owned().delete(name);
+            owned.delete(name);
         }
 
         @Override

@@ -115,9 +115,15 @@ final class SegmentFiles {
         return config.segmentBytes();
     }
 
-    private @Nullable String takeSpare(long sizeBytes, Purpose purpose) {
+    private @Nullable String takeSpare(long sizeBytes, Purpose purpose) throws IOException {
         boolean mayTakeLast = purpose == Purpose.START || disk.freeBytes() >= config.segmentBytes() + reserve.missingBytes();
         synchronized (spares) {
+            // an administrator may have deleted some to free space
+            for (String spare : List.copyOf(spares)) {
+                if (disk.fileKey(spare) == null) {
+                    spares.remove(spare);
+                }
+            }
             boolean mayTake = !purpose.mayUseReserve() && sizeBytes == config.segmentBytes() && (mayTakeLast || spares.size() > 1);
             return mayTake ? spares.poll() : null;
         }

@@ -9,6 +9,7 @@ import dev.raftd.api.WriteResponse;
 import dev.raftd.condition.MemberCondition;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
+import dev.raftd.server.admin.PageColour;
 import dev.raftd.server.incarnation.Occupant;
 import dev.raftd.server.incarnation.OwnAddress;
 import dev.raftd.server.kv.Command;
@@ -31,7 +32,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -67,6 +67,7 @@ class ConditionTableTest {
                 }),
                 new Situation("two stores differ", 2, ConditionTableTest::diverge),
                 new Situation("all members have the verdict that their store differs", 3, ConditionTableTest::condemnAll),
+                new Situation("the only member has that verdict", 1, ConditionTableTest::condemnAll),
                 new Situation("the directory is lost", 3, cluster -> loseDirectory(cluster, AFFECTED)),
                 new Situation("all directories are lost", 3, cluster -> cluster.nodes.keySet().forEach(id -> loseDirectory(cluster, id))),
                 new Situation("the member has moved", 3, cluster -> run(keeper(cluster, "http://elsewhere").task())),
@@ -205,10 +206,7 @@ class ConditionTableTest {
         shown.put("why", check.diagnosis().causes().stream().map(cause -> cause.code().toString()).distinct().collect(joining(", ")));
         shown.put("why says", check.diagnosis().first().sentence());
         shown.put("why advises", check.diagnosis().first().next());
-        boolean isBad = cluster.survey(0).evidence().stream().noneMatch(member -> member.role().equals("StateLeader"))
-                || Set.of("store_full", "disk_full", "quorum_lost", "majority_lost", "partition", "state_differs", "lost_data",
-                        "copy_stopped", "source_fenced", "directory_lost").contains(check.diagnosis().first().code().toString());
-        shown.put("page", check.diagnosis().healthy() ? "good" : isBad ? "bad" : "warning");
+        shown.put("page", PageColour.of(cluster.survey(0).evidence()));
         return shown;
     }
 

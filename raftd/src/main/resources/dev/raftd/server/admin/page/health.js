@@ -8,9 +8,6 @@ import {ROLES} from './model.js';
 
 const REFRESH_MILLIS = 2000;
 const SIGNS = {good: '✓', warning: '!', bad: '✕', unknown: '?'};
-/** Causes with which the cluster accepts no writes or a copy has stopped, although all members may answer. */
-const OUTAGES = new Set(['store_full', 'disk_full', 'quorum_lost', 'majority_lost', 'partition', 'state_differs', 'lost_data', 'copy_stopped',
-    'source_fenced', 'directory_lost']);
 
 export class Health {
     #login;
@@ -44,10 +41,10 @@ function drawLine(level, headline, summary, next) {
     document.title = `${SIGNS[level]} ${visible(headline)} · raftd`;
 }
 
-function draw({member: self, healthy, headline, causes, members}) {
+function draw({member: self, healthy, severity, headline, causes, members}) {
     const leader = members.filter(m => m.status?.role === 'StateLeader').sort((a, b) => b.status.term - a.status.term)[0];
     const answered = members.filter(m => m.answered);
-    const isBad = !leader || members.some(m => !m.answered && !m.learner) || OUTAGES.has(causes[0].code);
+    const isBad = severity === 'CRITICAL' || members.some(m => !m.serves && !m.learner);
     const leadership = leader ? `${capitalized(leader.label)} is the leader in term ${leader.status.term}` : 'No leader answers';
     // The diagnosis blames a member only after it has missed some heartbeats.
     const justLost = healthy && members.find(m => !m.answered);
