@@ -29,8 +29,8 @@ public final class LostDataException extends Exception {
     public static LostDataException rolledBack(long id, long reportedBy, Path dataDir) {
         return new LostDataException("data_rolled_back",
                 dataDir + " is older than the state of " + MemberIds.member(id) + " that " + MemberIds.member(reportedBy) + " knows"
-                        + "; it was restored from a copy, or another raftd is running on a copy. Stop all of them and "
-                        + replaceAdvice(id));
+                        + "; it was restored from a copy, or another raftd is running on a copy. Stop all of them, and start the "
+                        + "member on its original directory; if that is lost, " + replaceAdvice(id));
     }
 
     /// Throws if an earlier process found the directory rolled back. The member that reported it may be down by now, and no member

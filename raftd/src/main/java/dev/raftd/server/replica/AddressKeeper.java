@@ -44,7 +44,7 @@ public final class AddressKeeper {
     private static final long SEEN_ALARM_MILLIS = 60_000;
 
     /// The questions block.
-    public interface Network {
+    public interface Network extends LossClaims.Witnesses {
         Occupant occupant(String url);
 
         /// The last committed entry that the member at the URL has seen this one acknowledge; 0 unless it leads, and -1 without an answer.
@@ -74,6 +74,7 @@ public final class AddressKeeper {
     private final Supplier<Network> network;
     private final OwnAddress own;
     private final AddressFiles files;
+    private final LossClaims claims;
     /// When a clone or a second cluster last showed itself.
     private volatile long seenTick;
     private boolean hasWarnedOfListener;
@@ -89,6 +90,11 @@ public final class AddressKeeper {
         own = place.address;
         files = place.files;
         note = files.note();
+        claims = new LossClaims(replica, stored, network);
+    }
+
+    public LossClaims claims() {
+        return claims;
     }
 
     public OwnAddress address() {

@@ -2,9 +2,13 @@ package dev.raftd.server.sim;
 
 import dev.raftd.server.incarnation.Occupant;
 import dev.raftd.server.incarnation.SenderRules;
+import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.replica.AddressKeeper;
 import dev.raftd.server.transport.PeerDirectory;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// How a [RepairMember] finds its peers. The questions take no time.
 record SimAddresses(RepairWorld world, RepairMachine machine, long id, PeerDirectory directory) implements AddressKeeper.Network {
@@ -22,13 +26,23 @@ record SimAddresses(RepairWorld world, RepairMachine machine, long id, PeerDirec
 
     @Override
     public long acknowledgedIndex(String url) {
-        long[] index = {-1};
+        PeerState state = state(url, id);
+        return state == null ? -1 : state.acknowledgedIndex();
+    }
+
+    @Override
+    public @Nullable PeerState knowledge(long peer, long about) {
+        return state(peer == id ? machine.url : directory.urlOf(peer), about);
+    }
+
+    private @Nullable PeerState state(String url, long about) {
+        List<PeerState> answers = new ArrayList<>();
         RepairMachine other = world.at(url);
         RepairMember member = other != null && world.isConnected(machine, other) ? other.member() : null;
         if (member != null) {
-            member.machine.run(() -> member.state(id, state -> index[0] = state.acknowledgedIndex()));
+            member.machine.run(() -> member.state(about, answers::add));
         }
-        return index[0];
+        return answers.isEmpty() ? null : answers.getFirst();
     }
 
     @Override

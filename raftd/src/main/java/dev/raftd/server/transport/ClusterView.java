@@ -1,10 +1,12 @@
 package dev.raftd.server.transport;
 
 import dev.raftd.api.MembersResponse;
+import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.incarnation.OwnAddress;
 import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairRequest;
+import dev.raftd.server.replica.LossClaims;
 import dev.raftd.server.statecheck.HashRequest;
 import dev.raftd.server.statecheck.HashResponse;
 import java.util.function.Consumer;
@@ -46,6 +48,16 @@ public interface ClusterView {
 
     /// A sender claims to know this member with another data directory. Must not block.
     default void knownWithOtherDirectory(long sender) {}
+
+    /// Where this member's log ended when its process started.
+    default long lastIndexAtStart() {
+        return Handshake.UNKNOWN_INDEX;
+    }
+
+    /// See [LossClaims#acknowledgedBefore]. Blocks.
+    default long acknowledgedBefore(long member, Incarnation sender) {
+        return 0;
+    }
 
     default OwnAddress address() {
         return new OwnAddress(null, null);

@@ -25,9 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// @param known    the receiver's incarnation as known to the sender, null if none
 /// @param level    the highest [FormatLevel] that the sender supports
 /// @param url      the sender's peer URL; empty if it does not know it, or runs release 0.4.0 or an earlier one
+/// @param lastIndexAtStart where the sender's log ended when its process started; [#UNKNOWN_INDEX] from release 0.5.0 and earlier ones
 record Handshake(int version, String clusterId, long from, long to, IncarnationHistory history, long sequence,
-        @Nullable Incarnation known, int level, String url) {
+        @Nullable Incarnation known, int level, String url, long lastIndexAtStart) {
     static final int VERSION = 1;
+    static final long UNKNOWN_INDEX = Long.MAX_VALUE;
     /// Stands for the protocol of release 77fb2349. That release also sends version 1, but names its headers differently.
     private static final int LEGACY_VERSION = 0;
     private static final String VERSION_HEADER = "Raftd-Protocol";
@@ -40,13 +42,14 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
     private static final String KNOWN_HEADER = "Raftd-Known-Incarnation";
     private static final String LEVEL_HEADER = "Raftd-Format-Level";
     private static final String URL_HEADER = "Raftd-Peer-Url";
+    private static final String LAST_INDEX_HEADER = "Raftd-Last-Index";
     private static final String LEGACY_INCARNATION_HEADER = "Raftd-Life";
     private static final Pattern START_IDS = Pattern.compile("[0-9a-f]{16}(,[0-9a-f]{16})*");
     private static final Pattern INCARNATION = Pattern.compile("([0-9a-f]{16})/(\\d{1,18})/([0-9a-f]{16})");
 
     /// A handshake at the level of release cf918151, which sends no level.
     Handshake(int version, String clusterId, long from, long to, IncarnationHistory history, long sequence, @Nullable Incarnation known) {
-        this(version, clusterId, from, to, history, sequence, known, FormatLevel.BASE, "");
+        this(version, clusterId, from, to, history, sequence, known, FormatLevel.BASE, "", UNKNOWN_INDEX);
     }
 
     Headers headers() {
@@ -65,6 +68,9 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
         if (known != null) {
             headers.add(KNOWN_HEADER, formatIncarnation(known));
         }
+        if (lastIndexAtStart != UNKNOWN_INDEX) {
+            headers.add(LAST_INDEX_HEADER, Long.toString(lastIndexAtStart));
+        }
         if (!url.isEmpty()) {
             // the path of a Unix domain socket may have any characters
             headers.add(URL_HEADER, URLEncoder.encode(url, StandardCharsets.UTF_8));
@@ -81,8 +87,9 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
             Incarnation known = headers.contains(KNOWN_HEADER) ? incarnation(headers, KNOWN_HEADER) : null;
             int level = headers.contains(LEVEL_HEADER) ? Integer.parseInt(singleValue(headers, LEVEL_HEADER)) : FormatLevel.BASE;
             String url = headers.contains(URL_HEADER) ? URLDecoder.decode(singleValue(headers, URL_HEADER), StandardCharsets.UTF_8) : "";
+            long lastIndex = headers.contains(LAST_INDEX_HEADER) ? number(headers, LAST_INDEX_HEADER) : UNKNOWN_INDEX;
             return new Handshake(version, singleValue(headers, CLUSTER_HEADER), number(headers, FROM_HEADER), number(headers, TO_HEADER),
-                    new IncarnationHistory(current, previousIds(headers)), number(headers, NUMBER_HEADER), known, level, url);
+                    new IncarnationHistory(current, previousIds(headers)), number(headers, NUMBER_HEADER), known, level, url, lastIndex);
         } catch (IllegalArgumentException e) {
             return null;
         }

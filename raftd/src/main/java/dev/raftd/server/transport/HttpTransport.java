@@ -59,7 +59,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
         metrics = new PeerMetrics(registry);
         directory = new PeerDirectory(config.id(), view::isRemoved);
         peers = directory.peers();
-        addresses = new SenderAddresses(config, dialer, directory, this::updateLinks);
+        addresses = new SenderAddresses(config, dialer, directory, this::updateLinks, view, knownPeers);
         SenderAdmission admission = new SenderAdmission(config, knownPeers, view, directory, addresses::admit, streams::isOpen, this::addGuest);
         server = new PeerServer(
                 new PeerServerContext(config, () -> peers, new LocalReplica(receiver, snapshots, view), metrics,
@@ -138,7 +138,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
 
     private Handshake handshake(long peer) {
         return new Handshake(Handshake.VERSION, config.clusterId(), config.id(), peer, knownPeers.self(), handshakes.incrementAndGet(),
-                knownPeers.of(peer), receiver.supportedLevel(), view.address().announced(peers.ownUrl()));
+                knownPeers.of(peer), receiver.supportedLevel(), view.address().announced(peers.ownUrl()), view.lastIndexAtStart());
     }
 
     @Override

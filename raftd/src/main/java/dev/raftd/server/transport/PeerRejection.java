@@ -26,7 +26,7 @@ enum PeerRejection {
             "restore this member's original data directory; if the directory never changed, another program has connected under this "
                     + "member's id: block that program and replace the member: raftctl members replace"),
     /// The sender's data directory is an older copy.
-    DATA_ROLLED_BACK(409, "do not restore data directories from a copy; replace this member: raftctl members replace"),
+    DATA_ROLLED_BACK(409, "start this member on its original data directory, not on a copy; if that is lost, replace it: raftctl members replace"),
     /// The sender remembers a different data directory for this member, or a newer state of it.
     RECEIVER_LOST_DATA(409, "replace the member that rejected this request, because it lost data"),
     /// Another process still runs as the sender's member.

@@ -1,6 +1,7 @@
 package dev.raftd.server.transport;
 
 import dev.raftd.api.MembersResponse;
+import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.incarnation.OwnAddress;
 import dev.raftd.server.replica.AddressKeeper;
 import dev.raftd.server.replica.Replica;
@@ -43,6 +44,16 @@ public interface ReplicaView extends ClusterView {
     @Override
     default void knownWithOtherDirectory(long sender) {
         keeper().knownWithOtherDirectory(sender);
+    }
+
+    @Override
+    default long lastIndexAtStart() {
+        return keeper().claims().lastIndexAtStart();
+    }
+
+    @Override
+    default long acknowledgedBefore(long member, Incarnation sender) {
+        return keeper().claims().acknowledgedBefore(member, sender);
     }
 
     @Override

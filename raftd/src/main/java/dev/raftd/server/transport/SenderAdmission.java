@@ -38,8 +38,12 @@ record SenderAdmission(TransportConfig config, KnownPeers known, ClusterView vie
         if (refusal == null && verdict == HandshakeVerdict.ACCEPTED) {
             refusal = checkAddress(h);
         }
-        if (refusal == null) {
-            refusal = verdict == HandshakeVerdict.ACCEPTED && known.isStored(h.from(), h.incarnation()) ? null : checkAndStore(h);
+        boolean isStored = known.isStored(h.from(), h.incarnation());
+        if (refusal == null && verdict == HandshakeVerdict.ACCEPTED && !isStored) {
+            refusal = checkLog(h);
+        }
+        if (refusal == null && (verdict != HandshakeVerdict.ACCEPTED || !isStored)) {
+            refusal = checkAndStore(h);
         }
         if (refusal == null) {
             guests.accept(h.from(), h.url());
@@ -71,6 +75,15 @@ record SenderAdmission(TransportConfig config, KnownPeers known, ClusterView vie
             case UNDECIDED -> new HandshakeRefusal(PeerRejection.UNAVAILABLE, "another process may still be " + place);
             case DUPLICATE -> new HandshakeRefusal(PeerRejection.DUPLICATE_MEMBER, "another process is " + place);
         };
+    }
+
+    /// A copy that was made while the member ran has a valid incarnation. If it were stored, the original would count as rolled back.
+    private @Nullable HandshakeRefusal checkLog(Handshake h) {
+        long acknowledged = h.lastIndexAtStart() == Handshake.UNKNOWN_INDEX ? 0 : view.acknowledgedBefore(h.from(), h.incarnation());
+        return acknowledged <= h.lastIndexAtStart()
+                ? null
+                : new HandshakeRefusal(PeerRejection.DATA_ROLLED_BACK,
+                        MemberIds.member(h.from()) + " has acknowledged entry " + acknowledged + ", but its log ends at " + h.lastIndexAtStart());
     }
 
     private @Nullable HandshakeRefusal checkAndStore(Handshake h) {
