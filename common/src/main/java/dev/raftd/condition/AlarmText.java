@@ -34,6 +34,9 @@ public final class AlarmText {
     public static final String INDEX_FULL_NEXT = "delete keys and compact, or restart each member with a larger heap "
             + "(RAFTD_JAVA_OPTS=-Xmx...), and a larger --index-limit if it is set";
 
+    public static final String SECOND_CLUSTER_NEXT = "save the keys of each side with 'raftctl export --serializable -e URL', choose one "
+            + "side, and follow 'raftctl why --explain second_cluster'";
+
     private static final ObjectMapper JSON = ApiJson.lenient();
     private static final TypeReference<Map<String, Object>> FACTS = new TypeReference<>() {};
 
@@ -72,9 +75,8 @@ public final class AlarmText {
                     "stop it, and start it with its original directory; if that is lost, run 'raftctl members replace' against the other "
                             + "members, and before it joins them: raftd recover set-aside " + quoted(dataDir));
             case SecondCluster(long witness) -> new Text(
-                    "two clusters have this one's id: " + MemberIds.member(witness) + " is no member here, and knows " + self
-                            + " with another directory",
-                    "stop the clients, compare both clusters with 'raftctl export', and stop the members of the one that was founded by mistake");
+                    "two clusters have this one's id: " + MemberIds.member(witness) + " has another history than " + self,
+                    SECOND_CLUSTER_NEXT);
             case DirectoryLost(String finding, String clientUrl) -> new Text(
                     self + " has lost its data directory, and refuses writes: " + finding,
                     "do not stop it before you have saved its store: raftctl snapshot save rescue.snap -e " + quoted(clientUrl)

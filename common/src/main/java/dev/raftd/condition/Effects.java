@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /// as an alarm's kind.
 public enum Effects {
     DIVERGED("state_differs", Service.WRONG_STORE, Role.LEADS_LAST, Etcd.CORRUPT, Severity.MEMBER, End.VERDICT),
-    FOUNDED_TWICE("state_differs", Service.WRONG_STORE, Role.LEADS_LAST, Etcd.CORRUPT, Severity.MEMBER, End.VERDICT),
+    FOUNDED_TWICE("state_differs", Service.WRONG_STORE, Role.LEADS_LAST, Etcd.CORRUPT, Severity.MEMBER, End.QUIET),
     REMOVED("member_removed", Service.NOTHING, Role.USUAL, Etcd.NOTHING, Severity.MEMBER, End.EXIT),
     STOPPED("shutting_down", Service.NOTHING, Role.USUAL, Etcd.NOTHING, Severity.MEMBER, End.EXIT),
     DRAINING("shutting_down", Service.ADMITTED, Role.USUAL, Etcd.NOTHING, Severity.MEMBER, End.EXIT),

@@ -1,6 +1,7 @@
 package dev.raftd.why;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.raftd.condition.AlarmText;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -11,6 +12,7 @@ public enum CauseCode {
     MAJORITY_LOST(
             "attach the lost volumes again if they still exist; otherwise run the commands that 'raftctl why' prints after it has compared "
                     + "the remaining data with the archive"),
+    SECOND_CLUSTER(AlarmText.SECOND_CLUSTER_NEXT),
     JOINT_CONFIGURATION("restore the missing voters, or cancel the change: 'raftctl members' shows it"),
     QUORUM_LOST("restore a majority of the voters; the causes below give the next step for each voter"),
     ISOLATED("from another machine, run 'raftctl why -e URL' against the silent members; change nothing until then"),

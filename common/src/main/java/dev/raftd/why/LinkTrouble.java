@@ -7,6 +7,7 @@ import dev.raftd.api.StatusResponse;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Why two members cannot exchange messages, even though both answer raftctl.
@@ -21,6 +22,8 @@ final class LinkTrouble {
     private static final long NEW_LINK_MILLIS_MAX = 10_000;
     /// A single restart breaks a connection once or twice.
     private static final int BREAKS_MIN = 3;
+    /// How the members of two clusters with one id reject each other.
+    private static final Set<String> DISPUTES = Set.of("data_missing", "data_rolled_back", "receiver_lost_data", "member_removed");
 
     private final ClusterState state;
     private final PathTrouble paths;
@@ -176,6 +179,10 @@ final class LinkTrouble {
         if (link.cause().equals("unknown_member") && isReplaying(link.peer())) {
             return new Cause(CauseCode.BEHIND, link.peer(), name + " is starting, and does not know the other members yet",
                     "check again in a few seconds; if this persists, read that member's log", List.of(line), 0);
+        }
+        if (link.cause().equals("second_cluster") || (DISPUTES.contains(link.cause()) && SeparateClusters.seesSecond(observer))) {
+            return Cause.of(CauseCode.SECOND_CLUSTER, link.peer(), name + " has another history than " + MemberIds.member(observer.id()),
+                    line);
         }
         return switch (link.cause()) {
             case "wrong_cluster" ->

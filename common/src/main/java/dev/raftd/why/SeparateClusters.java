@@ -3,6 +3,7 @@ package dev.raftd.why;
 import dev.raftd.MemberIds;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.condition.Effects;
 import dev.raftd.why.ClusterEvidence.ForeignMember;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -67,8 +68,38 @@ public final class SeparateClusters {
         return lines;
     }
 
-    /// Puts this cause first, unless the described cluster has an outage or another problem of its own.
+    static boolean seesSecond(Evidence member) {
+        return Effects.any(member, Effects.SECOND_CLUSTER::equals);
+    }
+
     static Diagnosis addTo(Diagnosis diagnosis, ClusterEvidence survey) {
+        return withSameId(withOtherIds(diagnosis, survey), survey);
+    }
+
+    /// Two histories under one id come first, because the advice for any other cause could destroy one of them.
+    private static Diagnosis withSameId(Diagnosis diagnosis, ClusterEvidence survey) {
+        if (survey.evidence().stream().noneMatch(SeparateClusters::seesSecond)) {
+            return diagnosis;
+        }
+        List<Cause> causes = new ArrayList<>(diagnosis.causes());
+        causes.removeIf(cause -> cause.code() == CauseCode.NOTHING_WAITS || cause.code() == CauseCode.SECOND_CLUSTER);
+        survey.evidence().forEach(member -> ProcessTrouble.alarmsOf(member).filter(alarm -> Effects.of(alarm) == Effects.SECOND_CLUSTER)
+                .forEach(alarm -> causes.removeIf(ProcessTrouble.cause(member, alarm)::equals)));
+        causes.addFirst(Cause.of(CauseCode.SECOND_CLUSTER, 0, "two clusters have the same id, and each has data that the other lacks",
+                survey.evidence().stream().map(SeparateClusters::side).toList()));
+        // one index names different entries on the two sides
+        return new Diagnosis(diagnosis.index(), "the members have two histories, so their entries cannot be compared", false, List.of(),
+                List.of(), causes, diagnosis.silent());
+    }
+
+    private static String side(Evidence member) {
+        List<Long> connected = member.links().stream().filter(Evidence.Link::connected).map(Evidence.Link::peer).toList();
+        return MemberIds.member(member.id()) + " at " + url(member) + (member.lead() == 0 ? " has no leader" : " serves clients")
+                + ", and is connected to " + (connected.isEmpty() ? "no member" : MemberIds.members(connected));
+    }
+
+    /// Puts this cause first, unless the described cluster has an outage or another problem of its own.
+    private static Diagnosis withOtherIds(Diagnosis diagnosis, ClusterEvidence survey) {
         if (survey.foreignMembers().isEmpty()) {
             return diagnosis;
         }

@@ -2,6 +2,7 @@ package dev.raftd.why;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.Alarm;
 import dev.raftd.api.Evidence.Exit;
 import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence.Shortage;
@@ -34,6 +35,16 @@ class MemberTroubleTest extends ThreeMembers {
         assertThat(refused("http_404")).as("another port").isEqualTo(CauseCode.HANDSHAKE_REFUSED);
         assertThat(refused("member_removed")).isEqualTo(CauseCode.REMOVED);
         assertThat(refused("connection_refused")).isEqualTo(CauseCode.UNREACHABLE);
+    }
+
+    @Test
+    void aSecondClusterComesFirstAndNeitherSideIsSaidToHaveLostData() {
+        one.match(3, 0).lastHeard(3, 60_000).link(3, "data_missing", "it answered 409");
+        one.alarms = List.of(new Alarm("second_cluster", "detail", "next"));
+        three.lead = 0;
+        assertThat(newest().first().code()).isEqualTo(CauseCode.SECOND_CLUSTER);
+        assertThat(newest().causes()).extracting(Cause::code).containsOnlyOnce(CauseCode.SECOND_CLUSTER)
+                .doesNotContain(CauseCode.LOST_DATA, CauseCode.ALARM);
     }
 
     private CauseCode refused(String cause) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Paths;
 import dev.raftd.server.process.ExitStatus;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -75,12 +74,30 @@ final class SecondClusterIT {
         assertThat(first.get(Paths.KV + "/kept").body()).contains("state_differs");
         assertThat(first.get("/health").statusCode()).isEqualTo(503);
 
-        machines.await("the stored verdict", () -> Files.exists(machines.data(1).resolve("wal/state-differs")));
         second.kill();
-        first.kill();
-        first.start();
-        first.awaitStartOrExit();
-        assertThat(first.put("late", "x", "late").body()).contains("state_differs");
+        machines.write(first, "late");
+        second.start();
+        machines.awaitWhy(List.of(first), "second_cluster");
+        machines.write(first, "later");
+    }
+
+    @Test
+    void aLeftoverDoesNotStopAMajorityAndItsDataCanBeKept() throws Exception {
+        List<Member> members = machines.found(urls);
+        List<Member> majority = members.subList(0, 2);
+        Member leftover = members.getLast();
+        members.forEach(Member::kill);
+        machines.shell("rm -r 'data 1' 'data 2'");
+        for (Member member : majority) {
+            member.start();
+        }
+        majority.forEach(member -> machines.write(member, "new" + member.id));
+        leftover.start();
+        assertThat(machines.awaitWhy(members, "second_cluster", "has no leader")).doesNotContain("lost_data", "state_differs");
+        majority.forEach(member -> machines.write(member, "later" + member.id));
+
+        members.forEach(Member::kill);
+        machines.awaitKey(machines.start(3, urls, "--force-new-cluster"), "kept");
     }
 
     @Test

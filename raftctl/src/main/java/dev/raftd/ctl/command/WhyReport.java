@@ -57,6 +57,10 @@ record WhyReport(@JsonUnwrapped Diagnosis diagnosis, @JsonInclude(JsonInclude.In
         if (codes.contains(CauseCode.DIRECTORY_LOST)) {
             return false;
         }
+        // only an operator can choose between two histories
+        if (codes.contains(CauseCode.SECOND_CLUSTER)) {
+            return false;
+        }
         if (codes.contains(CauseCode.ROLLED_BACK) || backups.stream().anyMatch(BackupStatus::foreign)) {
             return true;
         }

@@ -24,7 +24,9 @@
 /// - *An incarnation consists of directory, start counter and start id.* A restored copy that was started often enough has a higher start
 ///   counter than the others have seen. But it reports its last 64 start ids, and the id that the others stored is not among them.
 /// - *A member exits only if a peer that it connected to rejects it.* That peer's URL comes from the replicated list of members. An
-///   incoming connection proves nothing, because anyone can connect.
+///   incoming connection proves nothing, because anyone can connect. `LossClaims` exempts a majority that has served writes.
+/// - *A stale copy is refused before it is stored, and never forgiven afterwards.* By rule 1, no vote or acknowledgement of a refused copy
+///   has counted, so the original has lost nothing. Once a copy is stored, it may have promised something that the original lacks.
 @NullMarked
 package dev.raftd.server.incarnation;
 

@@ -26,6 +26,11 @@ public record StoreState(Position position, Usage usage, Membership membership, 
         return position.revision();
     }
 
+    /// Whether no key, user or role was ever written, and no lease exists.
+    public boolean isUnused() {
+        return revision() == Position.EMPTY.revision() && leaseCount == 0 && auth.revision() == AuthState.EMPTY.revision();
+    }
+
     /// Whether the data changes only with that of another cluster.
     public boolean isCopy() {
         return follow != null && follow.isReadOnly();

@@ -12,12 +12,10 @@ import dev.raftd.server.incarnation.Occupant;
 import dev.raftd.server.incarnation.Occupant.Standing;
 import dev.raftd.server.incarnation.OwnAddress;
 import dev.raftd.server.incarnation.SenderRules;
-import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.membership.MemberChange;
 import dev.raftd.server.storage.AddressFiles;
 import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.StorageException;
-import dev.raftd.server.storage.Verdicts;
 import dev.raftd.server.task.Task;
 import java.util.List;
 import java.util.Map;
@@ -69,28 +67,26 @@ public final class AddressKeeper {
 
     private final Replica replica;
     private final Storage log;
-    private final Verdicts verdicts;
     private final Place place;
     private final Supplier<Network> network;
     private final OwnAddress own;
     private final AddressFiles files;
     private final LossClaims claims;
-    /// When a clone or a second cluster last showed itself.
+    /// When a clone last showed itself.
     private volatile long seenTick;
     private boolean hasWarnedOfListener;
     private AddressFiles.@Nullable Note note;
 
-    /// Does not call the replica, which may still be under construction.
+    /// The replica may still be under construction.
     public AddressKeeper(Replica replica, Recovery.Recovered stored, Place place, Supplier<Network> network) {
         this.replica = replica;
         log = stored.log();
-        verdicts = stored.verdicts();
         this.place = place;
         this.network = network;
         own = place.address;
         files = place.files;
         note = files.note();
-        claims = new LossClaims(replica, stored, network);
+        claims = new LossClaims(replica, stored, files.root().path(""), network);
     }
 
     public LossClaims claims() {
@@ -108,8 +104,8 @@ public final class AddressKeeper {
     private void run() {
         if ((replica.processor.tick() - seenTick) * replica.config.timing().tickMillis() > SEEN_ALARM_MILLIS) {
             conditions().clear(Effects.CLONE_SEEN);
-            conditions().clear(Effects.SECOND_CLUSTER);
         }
+        claims.endIfQuiet();
         SortedMap<Long, String> others = new TreeMap<>();
         replica.view().store().members().forEach((id, member) -> others.put(id, member.peerUrl()));
         String stored = others.remove(self());
@@ -123,7 +119,6 @@ public final class AddressKeeper {
         if (stored == null || !replica.recovered().isDone()) {
             return;
         }
-        storeVerdict();
         boolean wasDirect = own.listensOn(stored) || (note != null && note.wasDirect() && note.storedUrl().equals(stored));
         AddressFiles.Note now = new AddressFiles.Note(place.key, stored, actualUrl(stored, wasDirect, others), wasDirect,
                 !others.isEmpty());
@@ -140,14 +135,6 @@ public final class AddressKeeper {
         }
         if (replica.view().leads()) {
             network.get().detours().forEach(this::storeIfConfirmed);
-        }
-    }
-
-    /// The witness may be down at the next start.
-    private void storeVerdict() {
-        MemberCondition twice = conditions().first(Effects.FOUNDED_TWICE::equals);
-        if (twice != null && !verdicts.has(Verdicts.Kind.STATE_DIFFERS)) {
-            verdicts.store(Verdicts.Kind.STATE_DIFFERS, Objects.requireNonNull(AlarmText.alarm(self(), twice)).detail());
         }
     }
 
@@ -261,22 +248,6 @@ public final class AddressKeeper {
     public void duplicateSeen(long member, String detail) {
         seenTick = replica.processor.tick();
         conditions().raise(new MemberCondition.CloneSeen(member, detail));
-    }
-
-    /// A sender knows this member with another directory. If it never was a member here, the cluster was founded twice. Only a single
-    /// member then stops serving, because a stray of an earlier installation must not stop a majority.
-    public void knownWithOtherDirectory(long sender) {
-        StoreState store = replica.view().store();
-        if (!store.members().containsKey(self()) || store.members().containsKey(sender) || store.wasRemoved(sender)
-                || !replica.recovered().isDone()) {
-            return;
-        }
-        if (store.members().size() == 1) {
-            conditions().raise(new MemberCondition.FoundedTwice(sender, files.root().path("")));
-        } else {
-            seenTick = replica.processor.tick();
-            conditions().raise(new MemberCondition.SecondCluster(sender));
-        }
     }
 
     private boolean isAt(long member, String url) {

@@ -1,15 +1,45 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.condition.Effects;
+import dev.raftd.condition.MemberCondition;
+import dev.raftd.raft.Storage;
 import dev.raftd.server.incarnation.Incarnation;
+import dev.raftd.server.kv.MemberInfo;
+import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.storage.Recovery;
+import dev.raftd.server.storage.StorageException;
+import dev.raftd.server.storage.Verdicts;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the facts that decide whether a member has lost data. Thread-safe.
+/// Decides what follows if a peer claims that this member has lost data. Thread-safe.
+///
+/// A member that has served writes on its present data did so with a majority, which a lone witness must not stop. Both then have writes
+/// that the other lacks, so they keep running apart, and an operator chooses. Any other member stops.
 @NullMarked
 public final class LossClaims {
+    /// A peer repeats its handshake at least once a second.
+    private static final long QUIET_MILLIS = 10_000;
+
+    /// What the witness knows about this member.
+    public enum Claim {
+        OTHER_DIRECTORY,
+        LATER_START,
+        REMOVAL
+    }
+
+    /// Whether this member has served writes on the data that a claim disputes.
+    private enum Writes {
+        SOME,
+        NONE,
+        /// The log has entries that are not applied yet.
+        UNKNOWN
+    }
+
     public interface Witnesses {
         /// What a peer, or this member itself, knows about a member; null without an answer. Blocks.
         @Nullable
@@ -17,14 +47,25 @@ public final class LossClaims {
     }
 
     private final Replica replica;
+    private final Storage log;
+    private final Verdicts verdicts;
+    private final String dataDir;
     private final Supplier<? extends Witnesses> witnesses;
     private final long lastIndexAtStart;
+    private final CompletableFuture<Long> revisionAtStart;
+    /// When a second cluster last showed itself. Guarded by this, like the next field.
+    private long seenTick;
+    private long seenWitness;
 
-    /// Does not call the replica, which may still be under construction.
-    LossClaims(Replica replica, Recovery.Recovered stored, Supplier<? extends Witnesses> witnesses) {
+    /// The replica may still be under construction.
+    LossClaims(Replica replica, Recovery.Recovered stored, String dataDir, Supplier<? extends Witnesses> witnesses) {
         this.replica = replica;
+        this.dataDir = dataDir;
         this.witnesses = witnesses;
-        lastIndexAtStart = stored.log().lastIndex();
+        log = stored.log();
+        verdicts = stored.verdicts();
+        lastIndexAtStart = log.lastIndex();
+        revisionAtStart = replica.recovered().thenApply(_ -> replica.revision());
     }
 
     public long lastIndexAtStart() {
@@ -41,5 +82,116 @@ public final class LossClaims {
         // once the leader has accepted the sender, the index includes the sender's own acknowledgements
         Incarnation known = state.known();
         return known != null && known.directoryId() == sender.directoryId() && !known.equals(sender) ? state.acknowledgedIndex() : 0;
+    }
+
+    /// Whether this member must stop, because a configured peer has rejected its handshake. If not, the peer repeats its claim. Blocks.
+    public boolean mustStop(long witness, Claim claim) {
+        if (claim == Claim.REMOVAL && !revisionAtStart.isDone()) {
+            return false;
+        }
+        // every member of this member's own cluster may report its removal
+        Writes writes = claim == Claim.REMOVAL && !isAbsentVoter(witness) ? Writes.NONE : writes(witness, claim);
+        if (writes != Writes.SOME) {
+            return writes == Writes.NONE;
+        }
+        if (followsSameLeader(witness)) {
+            return true;
+        }
+        if (claim == Claim.LATER_START) {
+            remember(witness);
+        }
+        secondClusterSeen(witness);
+        return false;
+    }
+
+    /// A handshake has made the claim. Any client could send that, so it never stops a member that has served writes.
+    ///
+    /// @return whether the sender should learn that two clusters exist
+    public boolean disputes(long sender, Claim claim) {
+        StoreState store = replica.view().store();
+        if (!store.members().containsKey(self()) || store.wasRemoved(sender)) {
+            return false;
+        }
+        Writes writes = writes(sender, claim);
+        // a member of the configuration is dialed, and its rejection stops this member
+        boolean isStranger = claim == Claim.OTHER_DIRECTORY && !store.members().containsKey(sender) && replica.recovered().isDone();
+        if (isStranger && writes == Writes.NONE && store.members().size() == 1) {
+            foundedTwice(sender);
+        } else if (writes == Writes.SOME || (isStranger && writes == Writes.NONE)) {
+            secondClusterSeen(sender);
+        }
+        return writes == Writes.SOME;
+    }
+
+    private Writes writes(long witness, Claim claim) {
+        boolean isReplayed = revisionAtStart.isDone();
+        StoreState store = replica.view().store();
+        if (claim == Claim.LATER_START) {
+            // the data has no mark where the lost start branched off, so only the writes of this process count
+            boolean hasWritten = isReplayed && store.revision() > revisionAtStart.join() && store.appliedIndex() > lastIndexAtStart;
+            return hasWritten || verdicts.isDisputedBy(witness) ? Writes.SOME : Writes.NONE;
+        }
+        // a restored store begins with a snapshot that has data, but it has no client URL before its first leader
+        boolean hasOwnData = log.firstIndex() == 1 || store.members().values().stream().anyMatch(member -> member.clientUrls() != null);
+        if (hasOwnData && !store.isUnused()) {
+            return Writes.SOME;
+        }
+        boolean hasSeenElection = log.initialState().hardState().term() > 1;
+        return hasSeenElection && log.lastIndex() > store.appliedIndex() ? Writes.UNKNOWN : Writes.NONE;
+    }
+
+    /// Whether a voter has never run in this member's cluster.
+    private boolean isAbsentVoter(long peer) {
+        MemberView view = replica.view();
+        MemberInfo member = view.store().members().get(peer);
+        return !replica.conditions().has(Effects.REMOVED) && member != null && member.clientUrls() == null && view.isVoter(peer);
+    }
+
+    /// If so, the witness belongs to this member's own majority. Both sides are asked, because a paused witness remembers its old leader.
+    private boolean followsSameLeader(long witness) {
+        long leader = replica.leader();
+        PeerState ofLeader = leader == 0 ? null : witnesses.get().knowledge(leader, witness);
+        PeerState ofWitness = ofLeader == null || ofLeader.acknowledgedIndex() == 0 ? null : witnesses.get().knowledge(witness, self());
+        return ofWitness != null && ofWitness.members().stream().anyMatch(member -> member.leader() && member.id() == leader);
+    }
+
+    private void remember(long witness) {
+        try {
+            if (!verdicts.isDisputedBy(witness)) {
+                verdicts.storeDispute(witness);
+            }
+        } catch (StorageException e) {
+            // on a full disk, the next claim tries again
+            if (e.code() != StorageException.StorageFault.NO_SPACE) {
+                replica.fatal.halt(e);
+            }
+        }
+    }
+
+    /// A peer has other data under this cluster's id.
+    public synchronized void secondClusterSeen(long witness) {
+        seenTick = replica.processor.tick();
+        // with several witnesses, the alarm keeps its text
+        seenWitness = seenWitness == 0 ? witness : seenWitness;
+        replica.conditions().raise(new MemberCondition.SecondCluster(seenWitness));
+        replica.conditions().clear(Effects.FOUNDED_TWICE);
+    }
+
+    private synchronized void foundedTwice(long witness) {
+        seenTick = replica.processor.tick();
+        replica.conditions().raise(new MemberCondition.FoundedTwice(witness, dataDir));
+    }
+
+    /// Ends the conditions once their witnesses have stopped.
+    synchronized void endIfQuiet() {
+        if ((replica.processor.tick() - seenTick) * replica.config.timing().tickMillis() > QUIET_MILLIS) {
+            seenWitness = 0;
+            replica.conditions().clear(Effects.SECOND_CLUSTER);
+            replica.conditions().clear(Effects.FOUNDED_TWICE);
+        }
+    }
+
+    private long self() {
+        return replica.config.self().id();
     }
 }

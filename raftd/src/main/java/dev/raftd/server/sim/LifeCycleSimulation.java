@@ -11,7 +11,8 @@ import java.util.Optional;
 /// Simulates the starts of three members amid power cuts. The seed's lowest three bits select `--self-repair`, `--follow` and an archive.
 ///
 /// Without self-repair, a member with the wrong data must refuse to start (`REFUSES`), and an operator then follows its advice. After
-/// each episode, every machine must be a voter with every acknowledged write (`RECOVERY`).
+/// each episode, every machine must be a voter with every acknowledged write (`RECOVERY`). Every eighth seed also runs a
+/// [HistorySimulation].
 ///
 /// | invariant | meaning |
 /// |---|---|
@@ -47,7 +48,9 @@ public final class LifeCycleSimulation {
         world.copy = (seed & 2) == 0 ? null : new SimCopy(world);
         world.backup = (seed & 4) == 0 ? null : new SimBackup(world);
         try (SimFibers _ = world.copy == null ? null : world.copy.fibers; SimFibers _ = world.backup == null ? null : world.backup.fibers) {
-            return world.run(new LifeCycleSimulation(world, (seed & 1) != 0)::play);
+            SimulationResult result = world.run(new LifeCycleSimulation(world, (seed & 1) != 0)::play);
+            SimulationResult histories = result.violation() == null && (seed & 7) == 0 ? HistorySimulation.run(seed) : result;
+            return histories.violation() == null ? result : histories;
         }
     }
 

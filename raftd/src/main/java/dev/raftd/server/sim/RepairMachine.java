@@ -136,6 +136,7 @@ final class RepairMachine {
 
     void exit(ExitReason reason) {
         trace("exits with " + reason.code());
+        RepairWorld.check(!world.serving.contains(this), "MAJORITY_SERVES", name + " exits with " + reason.code());
         lastExit = reason;
         restart();
     }

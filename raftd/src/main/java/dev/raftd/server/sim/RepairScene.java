@@ -68,6 +68,19 @@ final class RepairScene {
                 .map(RepairMachine::member).allMatch(member -> member != null && member.replica.revision() > before));
     }
 
+    /// Gives up the writes so far, because the members continue with other data.
+    void forgetWrites() {
+        acknowledged.clear();
+    }
+
+    /// Waits until a new write is acknowledged, and these machines have it and all earlier ones.
+    void awaitWrites(List<RepairMachine> machines) {
+        int count = acknowledged.size() + 1;
+        check(passUntil(RECOVERY_NANOS, () -> acknowledged.size() >= count
+                && machines.stream().map(RepairMachine::member).allMatch(member -> member != null && hasWrites(member, count))),
+                "MAJORITY_SERVES", "the majority refuses writes, or has lost some");
+    }
+
     void endFaults() {
         world.loseMessages(0);
         world.separated.clear();

@@ -66,6 +66,10 @@ final class RepairWorld {
     final List<RepairMachine> machines = new ArrayList<>();
     /// Machines that run on a copy of another one's volume.
     final List<RepairMachine> clones = new ArrayList<>();
+    /// Machines with the data of an earlier history, to which the invariants of the present one do not apply.
+    final List<RepairMachine> leftovers = new ArrayList<>();
+    /// Machines of a majority that has acknowledged writes. None of them may exit.
+    final List<RepairMachine> serving = new ArrayList<>();
     /// Whether the members check their directories and addresses. Other scenarios change the files of running members.
     boolean checksPlaces;
     /// What a connection finds at an address that no machine has.
@@ -271,6 +275,9 @@ final class RepairWorld {
     }
 
     void observe(RepairMember member) {
+        if (leftovers.contains(member.machine)) {
+            return;
+        }
         StoreState store = member.turns.store();
         events.note(store.hash());
         if (backup != null) {

@@ -47,7 +47,8 @@ final class SimTransport implements Transport, ClusterView {
         this.replica = replica;
         this.files = files;
         TransportConfig config = new TransportConfig(process.id(), Identity.hex(SimProcess.CLUSTER), "sim");
-        port = new MemoryPort(config, process.knownPeers(), new SimInbox(), files, this, new PeerDirectory(process.id(), replica::isRemoved),
+        port = new MemoryPort(config, process.knownPeers(), new SimInbox(), files, this,
+                new PeerDirectory(process.id(), replica::isRemoved),
                 _ -> SenderRules.Verdict.AT_STORED_URL);
     }
 

@@ -110,12 +110,15 @@ final class SelfRepairRules {
     private StartPlan intact(Volume.Intact volume) {
         long id = volume.identity().memberId();
         long clusterId = volume.identity().clusterId();
-        if (running(clusterId).anyMatch(peer -> knowsOtherDirectory(peer, volume.next()))) {
+        List<PeerState> witnesses = running(clusterId).filter(peer -> knowsOtherDirectory(peer, volume.next())).toList();
+        // a minority may be left over from an earlier cluster, and must not keep the majority from starting
+        if (2 * witnesses.size() > plan.others().size() || witnesses.stream().anyMatch(peer -> peer.leaderUrl() != null)) {
             return new Wait("the others know this member with another directory, so the cluster was "
                     + "created twice; if this directory has the data that you want, restart the others on their original volumes, "
                     + "and otherwise empty it");
         }
-        boolean isRolledBack = running(clusterId).anyMatch(peer -> hasSuccessor(peer, id) || hasSeenLater(peer, volume.next()));
+        boolean isRolledBack = running(clusterId).filter(peer -> !witnesses.contains(peer))
+                .anyMatch(peer -> hasSuccessor(peer, id) || hasSeenLater(peer, volume.next()));
         if (isRolledBack) {
             return lost(new RepairNote(NoteStage.ROLLED_BACK, clusterId, id));
         }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Stores the faults of this member's data that only other members can reveal, so that a restart does not forget them. Thread-safe.
 ///
-/// A verdict holds iff its file exists. The text is only for display, so a torn or unreadable file still counts. The files are in `wal/`,
+/// A verdict holds iff its file exists, with one exception for release 0.5.0. So a torn or unreadable file still counts. The files are in `wal/`,
 /// because every release moves or deletes all of that directory when it replaces the data, even a release that does not know them.
 public final class Verdicts {
     /// What is wrong with the data.
@@ -27,6 +27,10 @@ public final class Verdicts {
     }
 
     private static final Pattern READABLE = Pattern.compile("[ -~]{1,2000}");
+
+    /// Release 0.5.0 stored this as [Kind#STATE_DIFFERS] after a single handshake, although nothing was wrong with the store.
+    private static final Pattern FOUNDED_TWICE = Pattern.compile("member \\S+ has founded a second cluster: .*");
+    private static final String DISPUTE_PREFIX = "disputed-by-";
 
     private final Disk wal;
     private final SpaceReserve reserve;
@@ -47,8 +51,24 @@ public final class Verdicts {
 
     /// @throws StorageException if the directory cannot be listed
     public boolean has(Kind kind) {
+        return read(kind) != null;
+    }
+
+    /// Whether this member has served writes, although that witness knows a later start of its directory.
+    ///
+    /// @throws StorageException if the directory cannot be listed
+    public boolean isDisputedBy(long witness) {
+        return exists(DISPUTE_PREFIX + Long.toUnsignedString(witness));
+    }
+
+    /// Stores that durably, like a verdict.
+    public void storeDispute(long witness) {
+        store(DISPUTE_PREFIX + Long.toUnsignedString(witness), "this member has served writes that the witness lacks");
+    }
+
+    private boolean exists(String name) {
         try {
-            return DataDirRewrite.has(wal, kind.file);
+            return DataDirRewrite.has(wal, name);
         } catch (IOException e) {
             throw StorageException.of(e, "cannot read " + wal.path(""));
         }
@@ -58,12 +78,15 @@ public final class Verdicts {
     ///
     /// @throws StorageException if the directory cannot be listed
     public @Nullable String read(Kind kind) {
-        if (!has(kind)) {
+        if (!exists(kind.file)) {
             return null;
         }
         try {
             String text = DataDir.readNote(wal, kind.file);
-            return text != null && READABLE.matcher(text).matches() ? text : describe(kind);
+            if (text == null || !READABLE.matcher(text).matches()) {
+                return describe(kind);
+            }
+            return FOUNDED_TWICE.matcher(text).matches() ? null : text;
         } catch (StorageException e) {
             return describe(kind);
         }
@@ -73,16 +96,20 @@ public final class Verdicts {
     ///
     /// @throws StorageException NO_SPACE, IO
     public void store(Kind kind, String text) {
-        try (DiskFile file = wal.open(kind.file, Disk.OpenMode.CREATE)) {
+        store(kind.file, text);
+    }
+
+    private void store(String name, String text) {
+        try (DiskFile file = wal.open(name, Disk.OpenMode.CREATE)) {
             // the name comes first, because the text may not fit
             wal.sync();
             DiskIo.write(file, ByteBuffer.wrap((text + "\n").getBytes(StandardCharsets.UTF_8)), 0);
             file.sync();
         } catch (IOException e) {
             if (!DiskException.isNoSpace(e) || !reserve.release()) {
-                throw StorageException.of(e, "cannot write " + path(kind));
+                throw StorageException.of(e, "cannot write " + wal.path(name));
             }
-            store(kind, text);
+            store(name, text);
         }
     }
 }

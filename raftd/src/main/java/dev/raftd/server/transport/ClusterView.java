@@ -46,8 +46,18 @@ public interface ClusterView {
     /// A second process of a member was refused. Must not block.
     default void duplicateSeen(long member, String detail) {}
 
-    /// A sender claims to know this member with another data directory. Must not block.
-    default void knownWithOtherDirectory(long sender) {}
+    /// See [LossClaims#mustStop]. Blocks.
+    default boolean mustStop(long witness, LossClaims.Claim claim) {
+        return true;
+    }
+
+    /// See [LossClaims#disputes]. May block.
+    default boolean disputes(long sender, LossClaims.Claim claim) {
+        return false;
+    }
+
+    /// A configured peer reports that it has other data under this cluster's id.
+    default void secondClusterSeen(long witness) {}
 
     /// Where this member's log ended when its process started.
     default long lastIndexAtStart() {

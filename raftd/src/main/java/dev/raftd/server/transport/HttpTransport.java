@@ -7,6 +7,7 @@ import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.net.ListenerTls;
 import dev.raftd.server.replica.AddressKeeper;
 import dev.raftd.server.replica.Transport;
+import dev.raftd.server.statecheck.StateCheck.PeerHashes;
 import dev.raftd.server.transport.PeerServer.LocalReplica;
 import dev.raftd.server.transport.PeerServer.PeerServerContext;
 import dev.raftd.server.transport.PeerServer.PeerStreams;
@@ -60,7 +61,8 @@ public final class HttpTransport implements Transport, AutoCloseable {
         directory = new PeerDirectory(config.id(), view::isRemoved);
         peers = directory.peers();
         addresses = new SenderAddresses(config, dialer, directory, this::updateLinks, view, knownPeers);
-        SenderAdmission admission = new SenderAdmission(config, knownPeers, view, directory, addresses::admit, streams::isOpen, this::addGuest);
+        SenderAdmission admission = new SenderAdmission(config, knownPeers, view, directory, addresses::admit, streams::isOpen,
+                this::addGuest);
         server = new PeerServer(
                 new PeerServerContext(config, () -> peers, new LocalReplica(receiver, snapshots, view), metrics,
                         new PeerStreams(streams, snapshotStreams, partials),
@@ -199,6 +201,18 @@ public final class HttpTransport implements Transport, AutoCloseable {
             link.heard(nowNanos);
             notices.heard(peer, nowNanos);
         }
+    }
+
+    /// Asks only peers that have accepted this member. A second cluster with the same id must not outvote its store.
+    public PeerHashes hashes() {
+        HashClient client = new HashClient(dialer);
+        return (url, request) -> {
+            String dialed = String.valueOf(PeerUrl.parse(url));
+            if (links.values().stream().anyMatch(link -> link.url().equals(dialed) && !link.isConnected())) {
+                throw new IOException("no connection to " + url + " is open");
+            }
+            return client.request(url, request);
+        };
     }
 
     public AddressKeeper.Network addresses() {

@@ -531,7 +531,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         MemberSite site = server.member().view().site();
         server.member().view().acknowledgedIndex(asker,
                 index -> respondLater(ctx, new PeerState(PeerState.Phase.RUNNING, Long.parseUnsignedLong(server.config().clusterId(), 16),
-                        members == null ? List.of() : members.members(), server.senders().admission().known().of(asker), index, isRemoved, site)));
+                        members == null ? List.of() : members.members(), server.senders().admission().known().of(asker), index, isRemoved,
+                        site)));
     }
 
     private void repair(ChannelHandlerContext ctx, @Nullable RepairRequest request) {

@@ -113,6 +113,10 @@ final class PeerLink {
         context.receiver().unreachable(context.peer());
     }
 
+    boolean isConnected() {
+        return status.cause.isEmpty();
+    }
+
     boolean isBusy() {
         return queue.isBusy();
     }

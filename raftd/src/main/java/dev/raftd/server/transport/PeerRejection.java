@@ -2,6 +2,7 @@ package dev.raftd.server.transport;
 
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Problem;
+import dev.raftd.server.replica.LossClaims.Claim;
 import java.util.Locale;
 import java.util.stream.Stream;
 
@@ -26,9 +27,12 @@ enum PeerRejection {
             "restore this member's original data directory; if the directory never changed, another program has connected under this "
                     + "member's id: block that program and replace the member: raftctl members replace"),
     /// The sender's data directory is an older copy.
-    DATA_ROLLED_BACK(409, "start this member on its original data directory, not on a copy; if that is lost, replace it: raftctl members replace"),
+    DATA_ROLLED_BACK(409,
+            "start this member on its original data directory, not on a copy; if that is lost, replace it: raftctl members replace"),
     /// The sender remembers a different data directory for this member, or a newer state of it.
     RECEIVER_LOST_DATA(409, "replace the member that rejected this request, because it lost data"),
+    /// The same, but this member has served writes on its present data.
+    SECOND_CLUSTER(409, "two clusters have the same id; see 'raftctl why --explain second_cluster'"),
     /// Another process still runs as the sender's member.
     DUPLICATE_MEMBER(409, "stop this process, which runs on a copy of a member's data directory"),
     /// The handshake is not newer than the last one.
@@ -72,16 +76,18 @@ enum PeerRejection {
         return Stream.of(values()).filter(r -> r.code().equals(code)).findFirst().map(r -> "; " + r.next).orElse("");
     }
 
-    /// Passes the rejection of a handshake by a configured peer to this member, if it concerns the member itself.
+    /// Passes the rejection of a handshake by a configured peer to this member, if it concerns the member itself. Blocks.
     static void notifyMember(ClusterView view, long peer, String code) {
-        if (MEMBER_REMOVED.code().equals(code)) {
+        if (MEMBER_REMOVED.code().equals(code) && view.mustStop(peer, Claim.REMOVAL)) {
             view.removed(peer);
-        } else if (DATA_MISSING.code().equals(code)) {
+        } else if (DATA_MISSING.code().equals(code) && view.mustStop(peer, Claim.OTHER_DIRECTORY)) {
             view.dataMissing(peer);
-        } else if (DATA_ROLLED_BACK.code().equals(code)) {
+        } else if (DATA_ROLLED_BACK.code().equals(code) && view.mustStop(peer, Claim.LATER_START)) {
             view.dataRolledBack(peer);
         } else if (DUPLICATE_MEMBER.code().equals(code)) {
             view.duplicated(peer);
+        } else if (SECOND_CLUSTER.code().equals(code)) {
+            view.secondClusterSeen(peer);
         }
     }
 

@@ -4,6 +4,7 @@ import dev.raftd.api.MembersResponse;
 import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.incarnation.OwnAddress;
 import dev.raftd.server.replica.AddressKeeper;
+import dev.raftd.server.replica.LossClaims;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.statecheck.HashRequest;
 import dev.raftd.server.statecheck.HashResponse;
@@ -42,8 +43,18 @@ public interface ReplicaView extends ClusterView {
     }
 
     @Override
-    default void knownWithOtherDirectory(long sender) {
-        keeper().knownWithOtherDirectory(sender);
+    default boolean mustStop(long witness, LossClaims.Claim claim) {
+        return keeper().claims().mustStop(witness, claim);
+    }
+
+    @Override
+    default boolean disputes(long sender, LossClaims.Claim claim) {
+        return keeper().claims().disputes(sender, claim);
+    }
+
+    @Override
+    default void secondClusterSeen(long witness) {
+        keeper().claims().secondClusterSeen(witness);
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.raftd.MemberIds;
 import dev.raftd.server.incarnation.KnownPeers.HandshakeVerdict;
 import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.incarnation.SenderRules;
+import dev.raftd.server.replica.LossClaims.Claim;
 import dev.raftd.server.transport.Handshake.HandshakeRefusal;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -30,8 +31,9 @@ record SenderAdmission(TransportConfig config, KnownPeers known, ClusterView vie
         HandshakeVerdict verdict = known.check(h.from(), h.history(), h.known());
         if (h.clusterId().equals(config.clusterId()) && h.to() == config.id()) {
             noteOwnUrl(peers.ownUrl(), host);
-            if (verdict == HandshakeVerdict.OWN_DATA_MISSING) {
-                view.knownWithOtherDirectory(h.from());
+            if (isSecondCluster(h.from(), verdict)) {
+                return new HandshakeRefusal(PeerRejection.SECOND_CLUSTER,
+                        MemberIds.member(h.from()) + " and " + MemberIds.member(h.to()) + " have different data under one cluster id");
             }
         }
         HandshakeRefusal refusal = h.refusal(config, peers, view, known);
@@ -49,6 +51,14 @@ record SenderAdmission(TransportConfig config, KnownPeers known, ClusterView vie
             guests.accept(h.from(), h.url());
         }
         return refusal;
+    }
+
+    private boolean isSecondCluster(long sender, HandshakeVerdict verdict) {
+        return switch (verdict) {
+            case OWN_DATA_MISSING -> view.disputes(sender, Claim.OTHER_DIRECTORY);
+            case OWN_DATA_ROLLED_BACK -> view.disputes(sender, Claim.LATER_START);
+            case ACCEPTED, SENDER_DATA_MISSING, SENDER_DATA_ROLLED_BACK, TOO_MANY -> false;
+        };
     }
 
     private void noteOwnUrl(String storedUrl, String host) {
@@ -83,7 +93,8 @@ record SenderAdmission(TransportConfig config, KnownPeers known, ClusterView vie
         return acknowledged <= h.lastIndexAtStart()
                 ? null
                 : new HandshakeRefusal(PeerRejection.DATA_ROLLED_BACK,
-                        MemberIds.member(h.from()) + " has acknowledged entry " + acknowledged + ", but its log ends at " + h.lastIndexAtStart());
+                        MemberIds.member(h.from()) + " has acknowledged entry " + acknowledged + ", but its log ends at "
+                                + h.lastIndexAtStart());
     }
 
     private @Nullable HandshakeRefusal checkAndStore(Handshake h) {
@@ -95,7 +106,7 @@ record SenderAdmission(TransportConfig config, KnownPeers known, ClusterView vie
                     sender + " used a different data directory when " + self + " last heard from it");
             case SENDER_DATA_ROLLED_BACK -> new HandshakeRefusal(PeerRejection.DATA_ROLLED_BACK,
                     "the data directory of " + sender + " is older than it was when " + self + " last heard from it");
-            // Any client could make this claim, so this member keeps running. It stops only if the peer rejects one of its outgoing
+            // Any client could make this claim, so this member keeps running. It can stop only if the peer rejects one of its outgoing
             // connections for this reason.
             case OWN_DATA_MISSING, OWN_DATA_ROLLED_BACK -> new HandshakeRefusal(PeerRejection.RECEIVER_LOST_DATA,
                     sender + " remembers a different data directory for " + self + ", or a newer state of it");

@@ -34,7 +34,6 @@ import dev.raftd.server.statecheck.StateCheck;
 import dev.raftd.server.task.Task;
 import dev.raftd.server.tls.MemberTls;
 import dev.raftd.server.tls.TlsSettings;
-import dev.raftd.server.transport.HashClient;
 import dev.raftd.server.transport.HttpTransport;
 import dev.raftd.server.transport.PeerDialer;
 import dev.raftd.server.transport.ProcessNotice;
@@ -150,7 +149,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
     }
 
     private StateCheck stateCheck() {
-        return new StateCheck(member.replica.comparison(), new HashClient(ports.dialer));
+        return new StateCheck(member.replica.comparison(), ports.peers.hashes());
     }
 
     /// After either of these halts, the next start repairs the member.

@@ -16,6 +16,7 @@ import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.kv.StoreAlarm;
 import dev.raftd.server.membership.MemberChange;
+import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
 import dev.raftd.server.sim.SimDisk;
@@ -73,9 +74,9 @@ class ConditionTableTest {
                 new Situation("the member has moved", 3, cluster -> run(keeper(cluster, "http://elsewhere").task())),
                 new Situation("a clone was refused", 3, cluster -> keeper(cluster, null).duplicateSeen(1, "on 10.0.0.9")),
                 new Situation("a stranger knows the only member with another directory", 1,
-                        cluster -> keeper(cluster, null).knownWithOtherDirectory(STRANGER)),
+                        cluster -> keeper(cluster, null).claims().disputes(STRANGER, LossClaims.Claim.OTHER_DIRECTORY)),
                 new Situation("a stranger knows one of three members with another directory", 3,
-                        cluster -> keeper(cluster, null).knownWithOtherDirectory(STRANGER)),
+                        cluster -> keeper(cluster, null).claims().disputes(STRANGER, LossClaims.Claim.OTHER_DIRECTORY)),
                 new Situation("the member was removed", 3, cluster -> TestCluster.ok(cluster
                         .<MembersResponse>ask(
                                 reply -> cluster.replica(1).requests().change(new MemberChange.Remove(AFFECTED), true, reply)))),
@@ -146,6 +147,11 @@ class ConditionTableTest {
         TestCluster.TestNode node = cluster.nodes.get(affected(cluster));
         var place = new AddressKeeper.Place(new OwnAddress(givenUrl, null), "m", List.of(), new AddressFiles(node.disk), 1);
         return new AddressKeeper(node.replica(), node.recovered, place, () -> new AddressKeeper.Network() {
+            @Override
+            public @Nullable PeerState knowledge(long peer, long about) {
+                return null;
+            }
+
             @Override
             public Occupant occupant(String url) {
                 return Occupant.none(Occupant.Presence.SILENT);

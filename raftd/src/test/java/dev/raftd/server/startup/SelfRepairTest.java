@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.api.Member;
 import dev.raftd.server.archive.ArchiveFinding;
+import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.process.StateDiffersException;
 import dev.raftd.server.recovery.MemberLaunch;
 import dev.raftd.server.repair.PeerState.Phase;
@@ -116,6 +117,20 @@ class SelfRepairTest {
         }
         ((SimDisk) disk.directory("wal")).replace("segment", new byte[]{7});
         repair.noteFault(new StateDiffersException(2));
+    }
+
+    @Test
+    void aLoneMemberThatKnowsAnotherDirectoryDoesNotPreventTheStart() throws IOException {
+        try (DataDir dir = DataDir.open(disk, new Identity(2, CLUSTER))) {
+            Recovery.open(dir, new LogConfig(4096, 1 << 20, 0, 0, 0)).log().close();
+            var _ = dir.start(20, 1);
+        }
+        Incarnation other = new Incarnation(21, 1, 1);
+        PeerState leftover = new PeerState(Phase.RUNNING, CLUSTER, List.of(), other, 0);
+        assertThat(round(Map.of(THREE, leftover))).isEqualTo(new Admit(2, CLUSTER, Kind.CONTINUE));
+        assertThat(round(Map.of(ONE, leftover, THREE, leftover))).isInstanceOf(Wait.class);
+        assertThat(round(Map.of(THREE, new PeerState(Phase.RUNNING, CLUSTER, ledByOne(CLUSTER).members(), other, 0))))
+                .isInstanceOf(Wait.class);
     }
 
     @Test

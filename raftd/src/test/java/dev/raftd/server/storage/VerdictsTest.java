@@ -44,6 +44,15 @@ class VerdictsTest {
     }
 
     @Test
+    void aSecondFoundingThatAnEarlierReleaseStoredIsNoVerdict() {
+        Verdicts verdicts = open(disk);
+        verdicts.store(STATE_DIFFERS, "member 1 has founded a second cluster: member 2 knows it with another directory");
+        assertThat(verdicts.has(STATE_DIFFERS)).isFalse();
+        verdicts.store(STATE_DIFFERS, "since index 8");
+        assertThat(verdicts.read(STATE_DIFFERS)).isEqualTo("since index 8");
+    }
+
+    @Test
     void aFullDiskStoresTheVerdictInItsReserve() throws IOException {
         SpaceReserve reserve = SpaceReserve.open(disk, 16 << 10);
         assertThat(reserve.allocate()).isTrue();

@@ -11,6 +11,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,18 @@ class HashClientTest {
                 .isEqualTo(new HashResponse(TestPeer.CLUSTER, 2, 1, 10, 12, List.of(Long.MIN_VALUE + 12, Long.MIN_VALUE + 11, 100L)));
         assertThat(client.request(peer.url(), new HashRequest(5_000, 2, 256)).hashes()).hasSize(256).startsWith(Long.MIN_VALUE + 1_000);
         assertThat(client.request(peer.url(), new HashRequest(3, 1, 1)).hashes()).isEmpty();
+    }
+
+    @Test
+    void aPeerIsAskedOnlyAfterItHasAcceptedThisMember() throws IOException {
+        HashRequest request = new HashRequest(12, 1, 1);
+        peer.removed.add(1L);
+        try (TestPeer rejected = new TestPeer(1); TestPeer accepted = new TestPeer(3)) {
+            rejected.transport.members(Map.of(1L, rejected.url(), 2L, peer.url()));
+            assertThatThrownBy(() -> rejected.transport.hashes().request(peer.url(), request)).hasMessageContaining("no connection");
+            TestPeer.introduce(accepted, peer);
+            assertThat(accepted.transport.hashes().request(peer.url(), request).hashes()).hasSize(1);
+        }
     }
 
     @Test

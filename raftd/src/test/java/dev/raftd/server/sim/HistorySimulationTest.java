@@ -1,0 +1,19 @@
+package dev.raftd.server.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class HistorySimulationTest {
+    private static final int SEEDS = Integer.getInteger("history.seeds", 30);
+
+    @Test
+    @Tag("random")
+    void noSeedViolatesAnInvariantAndAllSituationsOccur() throws InterruptedException {
+        SeedRun.Summary summary = new SeedRun(1, SEEDS, HistorySimulation::run, () -> true, _ -> {}).run(2);
+        assertThat(summary.violations()).extracting(result -> "seed " + result.seed() + ": " + result.violation()).isEmpty();
+        assertThat(summary.coverage()).containsKeys("original after a stale copy", "founded again", "majority rolled back",
+                "empty cluster stopped", "empty single member refuses", "founded again alone");
+    }
+}
