@@ -1,6 +1,7 @@
 package dev.raftd.server;
 
 import dev.raftd.MemberIds;
+import dev.raftd.api.MembersResponse;
 import dev.raftd.server.etcd.PeerDocuments;
 import dev.raftd.server.process.LostDataException;
 import dev.raftd.server.repair.MemberSite;
@@ -12,8 +13,10 @@ import dev.raftd.server.replica.FatalHandler;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.settings.ClusterConfig;
 import dev.raftd.server.settings.MemberConfig;
+import dev.raftd.server.statecheck.HashRequest;
+import dev.raftd.server.statecheck.HashResponse;
 import dev.raftd.server.transport.EtcdPeerRoute;
-import dev.raftd.server.transport.ReplicaView;
+import dev.raftd.server.transport.KeeperView;
 import java.time.Instant;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param currentSite must not block
 record PeerView(MemberConfig config, Replica replica, FatalHandler exit, Supplier<MemberSite> currentSite,
-        AddressKeeper keeper) implements ReplicaView {
+        AddressKeeper keeper) implements KeeperView {
     @Override
     public @Nullable MemberSite site() {
         return currentSite.get();
@@ -37,6 +40,31 @@ record PeerView(MemberConfig config, Replica replica, FatalHandler exit, Supplie
             case VERSION -> PeerDocuments.version();
             case PROBING -> PeerDocuments.probing(Instant.now());
         };
+    }
+
+    @Override
+    public MembersResponse members() {
+        return replica.membersNow();
+    }
+
+    @Override
+    public HashResponse hashes(HashRequest request) {
+        return replica.answer(request);
+    }
+
+    @Override
+    public boolean isRemoved(long id) {
+        return replica.isRemoved(id);
+    }
+
+    @Override
+    public boolean isRemovedDurably(long id) {
+        return replica.isRemovedDurably(id);
+    }
+
+    @Override
+    public void removed(long reportedBy) {
+        replica.removalConfirmedBy(reportedBy);
     }
 
     @Override

@@ -1,5 +1,8 @@
 package dev.raftd.server.sim;
 
+import dev.raftd.api.MembersResponse;
+import dev.raftd.server.replica.AuthListener;
+import dev.raftd.server.inspect.Inspector;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.raft.Logger;
@@ -33,6 +36,8 @@ import dev.raftd.server.replica.SnapshotFiles;
 import dev.raftd.server.replica.StoreListener;
 import dev.raftd.server.replica.Transport;
 import dev.raftd.server.startup.MemberFiles;
+import dev.raftd.server.statecheck.HashRequest;
+import dev.raftd.server.statecheck.HashResponse;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.OwnedDirectory;
@@ -40,9 +45,9 @@ import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.task.Task;
 import dev.raftd.server.transport.CallingMember;
+import dev.raftd.server.transport.KeeperView;
 import dev.raftd.server.transport.MemoryPort;
 import dev.raftd.server.transport.PeerDirectory;
-import dev.raftd.server.transport.ReplicaView;
 import dev.raftd.server.transport.TransportConfig;
 import dev.raftd.why.CauseCode;
 import java.io.IOException;
@@ -58,7 +63,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A running member of the [RepairSimulation]: the daemon's replica, with a transport that passes whole messages to a URL.
-final class RepairMember implements Transport, ReplicaView {
+final class RepairMember implements Transport, KeeperView {
     private static final long RECONNECT_NANOS = 1_000 * RunParameters.MILLIS;
 
     final long id;
@@ -123,8 +128,7 @@ final class RepairMember implements Transport, ReplicaView {
                 addresses.directory(), addresses::admit);
     }
 
-    @Override
-    public Replica replica() {
+    private Replica replica() {
         return replica;
     }
 
@@ -291,6 +295,31 @@ final class RepairMember implements Transport, ReplicaView {
             machine.run(() -> port.rejected(expectedId, refusal));
         }
         return refusal.isEmpty();
+    }
+
+    @Override
+    public MembersResponse members() {
+        return replica.membersNow();
+    }
+
+    @Override
+    public HashResponse hashes(HashRequest request) {
+        return replica.answer(request);
+    }
+
+    @Override
+    public boolean isRemoved(long id) {
+        return replica.isRemoved(id);
+    }
+
+    @Override
+    public boolean isRemovedDurably(long id) {
+        return replica.isRemovedDurably(id);
+    }
+
+    @Override
+    public void removed(long reportedBy) {
+        replica.removalConfirmedBy(reportedBy);
     }
 
     @Override
