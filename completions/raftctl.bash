@@ -256,6 +256,7 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup list" ];    then _picocli_raftctl_backup; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup verify" ];    then _picocli_raftctl_backup; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup accept" ];    then _picocli_raftctl_backup; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup take-over" ];    then _picocli_raftctl_backup; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup clear-alarm" ];    then _picocli_raftctl_backup; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} follow status" ];    then _picocli_raftctl_follow; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} follow verify" ];    then _picocli_raftctl_follow; return $?; fi
@@ -371,29 +372,31 @@ function _complete_raftctl() {
   local cmds99=(backup list)
   local cmds100=(backup verify)
   local cmds101=(backup accept)
-  local cmds102=(backup clear-alarm)
-  local cmds103=(follow status)
-  local cmds104=(follow verify)
-  local cmds105=(follow forward)
-  local cmds106=(follow switch)
-  local cmds107=(follow finish)
-  local cmds108=(follow promote)
-  local cmds109=(bench put)
-  local cmds110=(bench get)
-  local cmds111=(lab run)
-  local cmds112=(lab learn)
+  local cmds102=(backup take-over)
+  local cmds103=(backup clear-alarm)
+  local cmds104=(follow status)
+  local cmds105=(follow verify)
+  local cmds106=(follow forward)
+  local cmds107=(follow switch)
+  local cmds108=(follow finish)
+  local cmds109=(follow promote)
+  local cmds110=(bench put)
+  local cmds111=(bench get)
+  local cmds112=(lab run)
+  local cmds113=(lab learn)
 
-  if CompWordsContainsArray "${cmds112[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
-  if CompWordsContainsArray "${cmds111[@]}"; then _picocli_raftctl_lab_run; return $?; fi
-  if CompWordsContainsArray "${cmds110[@]}"; then _picocli_raftctl_bench_get; return $?; fi
-  if CompWordsContainsArray "${cmds109[@]}"; then _picocli_raftctl_bench_put; return $?; fi
-  if CompWordsContainsArray "${cmds108[@]}"; then _picocli_raftctl_follow_promote; return $?; fi
-  if CompWordsContainsArray "${cmds107[@]}"; then _picocli_raftctl_follow_finish; return $?; fi
-  if CompWordsContainsArray "${cmds106[@]}"; then _picocli_raftctl_follow_switch; return $?; fi
-  if CompWordsContainsArray "${cmds105[@]}"; then _picocli_raftctl_follow_forward; return $?; fi
-  if CompWordsContainsArray "${cmds104[@]}"; then _picocli_raftctl_follow_verify; return $?; fi
-  if CompWordsContainsArray "${cmds103[@]}"; then _picocli_raftctl_follow_status; return $?; fi
-  if CompWordsContainsArray "${cmds102[@]}"; then _picocli_raftctl_backup_clearalarm; return $?; fi
+  if CompWordsContainsArray "${cmds113[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
+  if CompWordsContainsArray "${cmds112[@]}"; then _picocli_raftctl_lab_run; return $?; fi
+  if CompWordsContainsArray "${cmds111[@]}"; then _picocli_raftctl_bench_get; return $?; fi
+  if CompWordsContainsArray "${cmds110[@]}"; then _picocli_raftctl_bench_put; return $?; fi
+  if CompWordsContainsArray "${cmds109[@]}"; then _picocli_raftctl_follow_promote; return $?; fi
+  if CompWordsContainsArray "${cmds108[@]}"; then _picocli_raftctl_follow_finish; return $?; fi
+  if CompWordsContainsArray "${cmds107[@]}"; then _picocli_raftctl_follow_switch; return $?; fi
+  if CompWordsContainsArray "${cmds106[@]}"; then _picocli_raftctl_follow_forward; return $?; fi
+  if CompWordsContainsArray "${cmds105[@]}"; then _picocli_raftctl_follow_verify; return $?; fi
+  if CompWordsContainsArray "${cmds104[@]}"; then _picocli_raftctl_follow_status; return $?; fi
+  if CompWordsContainsArray "${cmds103[@]}"; then _picocli_raftctl_backup_clearalarm; return $?; fi
+  if CompWordsContainsArray "${cmds102[@]}"; then _picocli_raftctl_backup_takeover; return $?; fi
   if CompWordsContainsArray "${cmds101[@]}"; then _picocli_raftctl_backup_accept; return $?; fi
   if CompWordsContainsArray "${cmds100[@]}"; then _picocli_raftctl_backup_verify; return $?; fi
   if CompWordsContainsArray "${cmds99[@]}"; then _picocli_raftctl_backup_list; return $?; fi
@@ -2751,7 +2754,7 @@ function _picocli_raftctl_backup() {
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
-  local commands="list verify accept clear-alarm"
+  local commands="list verify accept take-over clear-alarm"
   local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
@@ -6570,6 +6573,63 @@ function _picocli_raftctl_backup_verify() {
 
 # Generates completions for the options and subcommands of the `accept` subcommand.
 function _picocli_raftctl_backup_accept() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `take-over` subcommand.
+function _picocli_raftctl_backup_takeover() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}

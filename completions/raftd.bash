@@ -1057,7 +1057,7 @@ function _picocli_raftd_restore() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--mark-compacted' '--skip-hash-check' '-h' '--help' '-V' '--version'"
+  local flag_opts="'--set-aside' '--mark-compacted' '--skip-hash-check' '-h' '--help' '-V' '--version'"
   local arg_opts="'--config-file' '--backup-to' '--data-dir' '--id' '--name' '--initial-cluster' '--peers' '--initial-advertise-peer-urls' '--peer-url' '--initial-cluster-token' '--cluster-token' '--bump-revision' '--to-revision' '--to-time' '--timeline' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--temp-dir' '--wal-dir'"
 
   type compopt &>/dev/null && compopt +o default

@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// @param notice     a weakness of the target that does not stop the backup; null for none
 /// @param lost       what the cluster lost by rollbacks, until an operator clears the alarm
 /// @param gap        a part of the cluster's past that the archive lacks, until it expires or an operator accepts it; null for none
+/// @param contested  whether the problem is a second cluster that uses the same archive
 public record BackupStatus(String location, boolean writing, long index, long revision, long lagEntries, long lagMillis,
         @Nullable String problem, boolean checking, boolean foreign, @Nullable String timeline, @Nullable String notice,
-        List<LostRevisions> lost, @Nullable String gap) {
+        List<LostRevisions> lost, @Nullable String gap, boolean contested) {
     /// A healthy backup lags by about a second.
     private static final long LAG_MILLIS_MAX = 10_000;
 
@@ -53,6 +54,12 @@ public record BackupStatus(String location, boolean writing, long index, long re
             @Nullable String problem, boolean checking, boolean foreign, @Nullable String timeline, @Nullable String notice,
             List<LostRevisions> lost) {
         this(location, writing, index, revision, lagEntries, lagMillis, problem, checking, foreign, timeline, notice, lost, null);
+    }
+
+    public BackupStatus(String location, boolean writing, long index, long revision, long lagEntries, long lagMillis,
+            @Nullable String problem, boolean checking, boolean foreign, @Nullable String timeline, @Nullable String notice,
+            List<LostRevisions> lost, @Nullable String gap) {
+        this(location, writing, index, revision, lagEntries, lagMillis, problem, checking, foreign, timeline, notice, lost, gap, false);
     }
 
     /// The status of a member that does not lead.

@@ -119,6 +119,7 @@ public final class Paths {
     public static final String BACKUP_REVISION = "/v1/backup/revision";
     public static final String BACKUP_KEYS = "/v1/backup/keys";
     public static final String BACKUP_ACCEPT = "/v1/backup/accept";
+    public static final String BACKUP_TAKE_OVER = "/v1/backup/take-over";
     public static final String BACKUP_ALARM = "/v1/backup/alarm";
     public static final String FOLLOW_VERIFY = "/v1/follow/verify";
     public static final String FOLLOW_PROMOTE = "/v1/follow/promote";

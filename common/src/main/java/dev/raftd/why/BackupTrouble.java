@@ -3,16 +3,46 @@ package dev.raftd.why;
 import dev.raftd.MemberIds;
 import dev.raftd.api.BackupStatus;
 import dev.raftd.api.BackupStatus.LostRevisions;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.StatusResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reports a continuous backup that lags, fails or has a gap, and a rollback that the archive has revealed.
 record BackupTrouble(ClusterState state) {
+    /// Members whose volumes went back to different moments cause these, although none of them is faulty.
+    private static final Set<String> ALARMS_OF_ROLLBACK = Set.of("invalid_message", "entries_missing", ErrorCode.STATE_DIFFERS.toString());
+    private static final Set<CauseCode> CAUSES_OF_ROLLBACK = Set.of(CauseCode.STATE_DIFFERS, CauseCode.LOST_DATA);
+
+    /// Puts a rollback first, because each write and each replaced member makes it harder to undo.
+    Diagnosis withRollbackFirst(Diagnosis diagnosis) {
+        List<Cause> causes = new ArrayList<>(diagnosis.causes().stream().filter(cause -> cause.code() == CauseCode.ROLLED_BACK).toList());
+        if (causes.isEmpty()) {
+            return diagnosis;
+        }
+        List<Cause> explained = state.members().stream().flatMap(BackupTrouble::alarmsOfRollback).toList();
+        diagnosis.causes().stream().filter(cause -> cause.code() != CauseCode.ROLLED_BACK && !explained.contains(cause))
+                .map(cause -> CAUSES_OF_ROLLBACK.contains(cause.code()) ? fromOtherMoment(cause) : cause).forEach(causes::add);
+        return diagnosis.withCauses(false, causes);
+    }
+
+    private static Stream<Cause> alarmsOfRollback(Evidence member) {
+        return Stream.ofNullable(member.status()).flatMap(status -> status.alarms().stream())
+                .filter(alarm -> ALARMS_OF_ROLLBACK.contains(alarm.code())).map(alarm -> ProcessTrouble.cause(member, alarm));
+    }
+
+    private static Cause fromOtherMoment(Cause cause) {
+        return new Cause(cause.code(), cause.member(),
+                MemberIds.member(cause.member()) + " does not serve; its volume may have gone back to another moment than the others",
+                "keep its data, which may have lost writes, and resolve the rollback first; a restore includes this member",
+                cause.evidence(), 0);
+    }
+
     /// The backup delays no entry, so its causes follow those of a cluster that has other trouble.
     Diagnosis addTo(Diagnosis diagnosis) {
         Evidence leader = state.leader();
@@ -27,6 +57,9 @@ record BackupTrouble(ClusterState state) {
         if (backup == null) {
             state.members().stream().filter(member -> backup(member) != null).findFirst()
                     .ifPresent(member -> causes.add(notConfigured(leader, member)));
+        } else if (backup.contested()) {
+            causes.add(new Cause(CauseCode.BACKUP_BEHIND, leader.id(), String.valueOf(backup.problem()),
+                    "decide which cluster keeps the archive, and give the other one its own --backup-to; do not restore", List.of(), 0));
         } else if (backup.needsAttention()) {
             causes.add(behind(leader, backup));
         }

@@ -1,6 +1,7 @@
 package dev.raftd.why;
 
 import dev.raftd.api.Alarm;
+import dev.raftd.api.BackupStatus;
 import dev.raftd.api.Evidence.Cpu;
 import dev.raftd.api.Evidence.Election;
 import dev.raftd.api.Evidence.EntryPlace;
@@ -53,6 +54,7 @@ final class EvidenceBuilder {
     String clientPort = "";
     String notServingReason;
     FollowStatus follow;
+    BackupStatus backup;
     boolean loopAnswers = true;
     long lead = 1;
     long term = 5;
@@ -181,7 +183,7 @@ final class EvidenceBuilder {
                 1,
                 uptimeMillis, new ActivityStatus(new Totals(0, 0, 0, 0, 0), new DiskTotals(0, 0, 0, 0, slowSyncMillis * 1_000_000),
                         new MessageTotals(0, 0), new Queues(0, 0, 0, 0), 0, null),
-                null, null, null, follow);
+                null, null, backup, follow);
     }
 
     private Writer diskWriter() {

@@ -183,6 +183,12 @@ final class DisasterCluster implements AutoCloseable {
         return script(why).stream().filter(line -> line.matches("# +raftd .*")).map(line -> line.substring(1)).toList();
     }
 
+    /// The output of `why` after an operator has accepted the loss, and removed the comment signs. No command may be ready before.
+    static String accepted(String why) {
+        assertThat(script(why)).allMatch(line -> line.startsWith("#"));
+        return why.replace("    #   ", "    ");
+    }
+
     /// Does what `why` has printed: stops all members, runs the script, and starts them. They must have exactly the acknowledged
     /// writes, and continue the backup.
     void carryOut(String why) throws IOException, InterruptedException {

@@ -52,8 +52,10 @@ class DisasterIT {
     /// Members without self-repair would exit on empty volumes, so they stay down.
     private String whyWithSurvivor(boolean hasSelfRepair, String advice) throws IOException {
         cluster.start(1);
-        return cluster.awaitWhy(1,
-                "recovery  " + (hasSelfRepair ? "" : "only if the data of member 2 and member 3 is permanently lost: ") + advice);
+        return hasSelfRepair
+                ? cluster.awaitWhy(1, "recovery  " + advice)
+                : DisasterCluster.accepted(
+                        cluster.awaitWhy(1, "recovery  only if the data of member 2 and member 3 is permanently lost: " + advice));
     }
 
     @Test
@@ -203,7 +205,13 @@ class DisasterIT {
     void theWritesThatARollbackLostAreRestored() throws Exception {
         found(Launcher.START, true);
         var _ = rollBack();
-        cluster.carryOut(cluster.awaitWhy(1, "recovery  to get the lost writes back"));
+        String why = cluster.awaitWhy(1, "no key has changed since the rollback");
+        cluster.close();
+        Path unmounted = cluster.moveAway(cluster.archive);
+        var _ = DisasterCluster.sh(List.of("set +e", String.join("\n", DisasterCluster.script(why)), "true"));
+        assertThat(cluster.data(1).resolve("identity")).exists();
+        Files.move(unmounted, cluster.archive);
+        cluster.carryOut(why);
         assertThat(cluster.member(1).status().backup().lost()).isEmpty();
         assertThat(cluster.ctl("backup", "verify").out()).contains("rollback at revision 11", "restore at revision 61", "verified: all");
     }
@@ -252,7 +260,7 @@ class DisasterIT {
 
         String why = cluster.awaitWhy(1, "recovery  to get the lost writes back");
         assertThat(cluster.ctl("why", "--check").status()).isPositive();
-        cluster.carryOut(why);
+        cluster.carryOut(DisasterCluster.accepted(why));
         assertThat(cluster.member(1).status().backup().lost()).isEmpty();
         assertThat(cluster.ctl("backup", "verify").out()).contains("revisions 1000016 to 1000017", "verified: all");
     }

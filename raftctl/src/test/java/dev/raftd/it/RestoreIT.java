@@ -177,6 +177,26 @@ final class RestoreIT {
         return succeeded(script(member, lines, "--user", "root:secret"));
     }
 
+    @Test
+    void aClusterThatIsRestoredBesideTheWriterNeedsACommandToTakeTheArchiveOver() throws Exception {
+        try (Member production = Member.alone(dir, Map.of(), "--backup-to", archive.toString())) {
+            production.start();
+            production.awaitStartOrExit();
+            long revision = production.awaitRead(Paths.KV, RangeResponse.class).revision();
+            RealCluster.await("the backup", () -> production.status().backup().revision() >= revision, production::output);
+            try (Member staging = restore("staging", archive, List.of(), "--backup-to", archive.toString())) {
+                RealCluster.await("the second writer", () -> staging.status().backup().contested(), staging::output);
+                assertThat(script(staging, "", "why", "--check").out()).contains("WARNING", "two clusters");
+                assertThat(succeeded(script(production, "", "backup", "take-over"))).startsWith("nothing to take over");
+
+                assertThat(succeeded(script(staging, "", "backup", "take-over"))).startsWith("took over");
+                RealCluster.await("the handover", () -> production.status().backup().contested(), production::output);
+                assertThat(succeeded(script(staging, "", "backup", "verify"))).contains("the hash equals the cluster's");
+                assertThat(production.status().backup().lost()).isEmpty();
+            }
+        }
+    }
+
     /// A time after all earlier writes and before all later ones.
     private static String moment() {
         Instant time = Instant.ofEpochMilli(System.currentTimeMillis() + 1);

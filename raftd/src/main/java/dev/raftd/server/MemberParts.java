@@ -16,6 +16,7 @@ import dev.raftd.server.http.ClientServer;
 import dev.raftd.server.http.Route;
 import dev.raftd.server.inspect.FollowMetrics;
 import dev.raftd.server.inspect.Inspector;
+import dev.raftd.server.kv.MemberInfo;
 import dev.raftd.server.memory.Budgets;
 import dev.raftd.server.memory.MemoryPlan;
 import dev.raftd.server.net.HttpConfig;
@@ -52,6 +53,7 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -116,7 +118,7 @@ final class MemberParts {
         archiver = config.backup() == null
                 ? null
                 : new Archiver(config.backup(), archived, commits,
-                        new Archiver.Environment(InstantSource.system(), tasks::now, new SecureRandom()::nextLong));
+                        new Archiver.Environment(InstantSource.system(), tasks::now, new SecureRandom()::nextLong, this::peerUrls));
         advisor = new RecoveryAdvisor(config, dialer);
     }
 
@@ -139,6 +141,15 @@ final class MemberParts {
                 level -> background.execute(() -> outputs.onLevel.accept(level)),
                 new ReplicaListeners.Forwarding(() -> copy.forwarder(), Thread::startVirtualThread),
                 new Inspector.Reports(() -> archiver == null ? null : archiver.status(), () -> copy.status(), tls::evidence));
+    }
+
+    /// The stored URLs of a member that has moved may be those of the cluster from which its directory was copied.
+    private List<String> peerUrls() {
+        Map<Long, MemberInfo> members = replica.view().store().members();
+        MemberInfo self = members.get(configs.config().id());
+        String stored = self == null ? "" : self.peerUrl();
+        String actual = addresses().address().announced(stored);
+        return actual.equals(stored) ? members.values().stream().map(MemberInfo::peerUrl).toList() : List.of(actual);
     }
 
     private PeerView peerView(Replica member) {

@@ -4,6 +4,7 @@ import dev.raftd.api.AcceptedArchive;
 import dev.raftd.api.ArchiveFrame;
 import dev.raftd.api.ArchiveProgress;
 import dev.raftd.api.ArchiveReport;
+import dev.raftd.api.ArchiveTakeover;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ClearedAlarm;
 import dev.raftd.api.Paths;
@@ -31,6 +32,10 @@ public final class ArchiveClient {
 
     public AcceptedArchive accept() throws RequestException {
         return cluster.send(cluster.unrepeatableWrite("POST", Paths.BACKUP_ACCEPT, null, AcceptedArchive.class));
+    }
+
+    public ArchiveTakeover takeOver() throws RequestException {
+        return cluster.send(cluster.unrepeatableWrite("POST", Paths.BACKUP_TAKE_OVER, null, ArchiveTakeover.class));
     }
 
     public ArchiveReport verify() throws RequestException {

@@ -24,6 +24,7 @@ final class BackupCommand implements Configured {
         self.addSubcommand("list", new ListArchive(invocation));
         self.addSubcommand("verify", new VerifyArchive(invocation));
         self.addSubcommand("accept", new AcceptArchive(invocation));
+        self.addSubcommand("take-over", new TakeOverArchive(invocation));
         self.addSubcommand("clear-alarm", new ClearAlarm(invocation));
     }
 
@@ -69,6 +70,18 @@ final class BackupCommand implements Configured {
                     out.line("this member finds nothing to accept; if 'raftctl why' disagrees, check the leader's volume and --backup-to");
                 }
             });
+        }
+    }
+
+    @Command(name = "take-over", description = {"Lets this cluster write an archive that another cluster has kept.",
+            "The backup of the other cluster stops, and this one continues in a new timeline. Deletes nothing."})
+    private record TakeOverArchive(Invocation invocation) implements Callable<Integer> {
+        @Override
+        public Integer call() throws CommandException, RequestException {
+            return invocation.show(new ArchiveClient(invocation.cluster(), _ -> {}).takeOver(),
+                    (result, out) -> out.line(Printable.line(result.taken()
+                            ? "took over " + result.location() + "; stop the other cluster, or give it another --backup-to"
+                            : "nothing to take over: no other cluster keeps this one out of " + result.location())));
         }
     }
 

@@ -3,6 +3,7 @@ package dev.raftd.server.admin;
 import dev.raftd.api.AcceptedArchive;
 import dev.raftd.api.ApiJson;
 import dev.raftd.api.ArchiveFrame;
+import dev.raftd.api.ArchiveTakeover;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ClearedAlarm;
 import dev.raftd.api.ErrorCode;
@@ -50,6 +51,10 @@ public final class ArchiveEndpoint {
         ArchiveFrame run(MemberArchive archive, ClusterPosition now, ArchiveStream out) throws RecoveryException, InterruptedException;
     }
 
+    private interface ArchiveChange<T> {
+        T run(MemberArchive archive) throws RecoveryException;
+    }
+
     private final Gate gate;
     private final @Nullable MemberArchive archive;
     private final RevisionTimes times;
@@ -70,6 +75,7 @@ public final class ArchiveEndpoint {
                 Route.get(Paths.BACKUP_VERIFY, "backup_verify", Access.ROOT, endpoint::verify),
                 Route.delete(Paths.BACKUP_ALARM, "backup_clear_alarm", Access.ROOT, endpoint::clearAlarm),
                 Route.post(Paths.BACKUP_ACCEPT, "backup_accept", Access.ROOT, false, endpoint::accept),
+                Route.post(Paths.BACKUP_TAKE_OVER, "backup_take_over", Access.ROOT, false, endpoint::takeOver),
                 Route.get(Paths.BACKUP_REVISION, "backup_revision", Access.ROOT, endpoint::revision),
                 Route.get(Paths.BACKUP_KEYS, "backup_keys", Access.ROOT, endpoint::keys));
     }
@@ -87,14 +93,20 @@ public final class ArchiveEndpoint {
 
     private void accept(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
-        gate.maintenance().acceptArchive(exchange.caller(), this::startAccepting,
+        gate.maintenance().acceptArchive(exchange.caller(), reply -> startChange(MemberArchive::accept, reply),
                 exchange.reply(ApiJson.strict().writerFor(AcceptedArchive.class)));
     }
 
-    private void startAccepting(Reply<AcceptedArchive> reply) {
+    private void takeOver(ClientRequest request, Exchange exchange) throws BadRequestException {
+        request.query();
+        gate.maintenance().takeOverArchive(exchange.caller(), reply -> startChange(MemberArchive::takeOver, reply),
+                exchange.reply(ApiJson.strict().writerFor(ArchiveTakeover.class)));
+    }
+
+    private <T> void startChange(ArchiveChange<T> change, Reply<T> reply) {
         admit((code, detail) -> reply.failed(Failure.notApplied(code, detail)), files -> () -> {
             try {
-                reply.ok(files.accept());
+                reply.ok(change.run(files));
             } catch (RecoveryException | RuntimeException e) {
                 reply.failed(Failure.notApplied(ErrorCode.ARCHIVE_UNREADABLE, String.valueOf(e.getMessage())));
             } finally {

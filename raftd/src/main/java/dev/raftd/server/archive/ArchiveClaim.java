@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The right of one leader to append to a timeline. Nothing is written there or deleted without one.
@@ -35,16 +36,16 @@ final class ArchiveClaim {
         this.begin = begin;
         files = proof.timeline.filesIn(archive);
         members = new HashSet<>(proof.timeline.memberNames(archive));
+        members.addAll(proof.timeline.placeNames(archive));
     }
 
     /// Must succeed before each round of writing. Begins the tenure as soon as all members support that, and adds new members, so that the
     /// archive still knows the cluster when all the founders have been replaced.
-    void register() throws IOException {
+    void register(Set<String> placeNames) throws IOException {
         if (tenure == null && source.timelinesObstacle() == null) {
             tenure = beginTenure();
         }
-        for (long id : source.directoryIds()) {
-            String name = proof.timeline.memberName(id);
+        for (String name : Stream.concat(source.directoryIds().stream().map(proof.timeline::memberName), placeNames.stream()).toList()) {
             if (!members.contains(name)) {
                 files.create(name, new byte[0]);
                 members.add(name);

@@ -11,7 +11,9 @@ public final class ArchiveException extends IOException {
         MISSING,
         NEWER_FORMAT,
         DAMAGED,
-        OTHER_CLUSTER
+        OTHER_CLUSTER,
+        /// The cluster descends from the archive, but another one has the right to write it.
+        OTHER_WRITER
     }
 
     private final ArchiveFault fault;

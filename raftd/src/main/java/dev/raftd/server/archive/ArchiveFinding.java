@@ -1,6 +1,7 @@
 package dev.raftd.server.archive;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +36,16 @@ public sealed interface ArchiveFinding {
     /// @param millis         no later entry was committed before this time
     /// @param restoreOptions the options with which `raftd restore` selects it
     /// @param tenure         the id of the tenure of its term; 0 if that leader has not written to the archive
-    record RestorableEnd(long index, long term, long revision, long millis, List<String> restoreOptions, long tenure) {
+    /// @param tenureEnds     the last index of each tenure in this timeline, by its id
+    record RestorableEnd(long index, long term, long revision, long millis, List<String> restoreOptions, long tenure,
+            Map<Long, Long> tenureEnds) {
+        public RestorableEnd(long index, long term, long revision, long millis, List<String> restoreOptions, long tenure) {
+            this(index, term, revision, millis, restoreOptions, tenure, Map.of());
+        }
+
         public RestorableEnd {
             restoreOptions = List.copyOf(restoreOptions);
+            tenureEnds = Map.copyOf(tenureEnds);
         }
     }
 

@@ -22,6 +22,8 @@ final class ArchiveNames {
     static final String CLOCK = "clock";
     static final String TENURES = "tenures";
     static final String TIMELINES = "timelines";
+    static final String PLACES = "places";
+    static final String TAKEOVERS = "takeovers";
     private static final int DIGITS = 16;
 
     private ArchiveNames() {}

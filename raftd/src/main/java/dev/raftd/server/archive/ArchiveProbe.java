@@ -97,7 +97,8 @@ public final class ArchiveProbe {
             long tenure = TenureMark.since(files, term).stream().filter(mark -> mark.term() == term).mapToLong(TenureMark::id).findFirst()
                     .orElse(0);
             return new RestorableEnd(end.index(), term, end.revision(), tail.restorableMillis(),
-                    restoreOptions(timeline.id(), end.revision(), tail.reachedIndex() > end.index() || !damaged.isEmpty()), tenure);
+                    restoreOptions(timeline.id(), end.revision(), tail.reachedIndex() > end.index() || !damaged.isEmpty()), tenure,
+                    TenureMark.ends(files, end.index()));
         } catch (ArchiveException e) {
             if (!damaged.add(last.peek().name()) || damaged.size() > DAMAGED_MAX) {
                 throw e;

@@ -32,6 +32,11 @@ public interface ArchiveSource {
     /// The term in which this member leads and serves requests; 0 if it does not.
     long leadingTerm();
 
+    /// The current term if this member knows its leader; otherwise 0.
+    default long ledTerm() {
+        return leadingTerm();
+    }
+
     /// Waits until this member has applied all entries that were committed before the call. Returns false if no quorum confirms that.
     boolean awaitCommitted();
 

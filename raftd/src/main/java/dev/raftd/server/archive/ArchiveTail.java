@@ -102,14 +102,14 @@ public final class ArchiveTail {
         return Math.max(last().index(), marks.isEmpty() ? 0 : marks.getLast().index());
     }
 
-    /// The last entry was not committed before this time.
-    long lastEntryMillis() {
-        return (lastChunk == null ? base().time() : lastChunk.time()).earliestMillis();
+    /// The time of the last mark; 0 for none.
+    long lastMarkMillis() {
+        return markedMillis(Long.MAX_VALUE);
     }
 
     /// When the timeline was last written.
     public long lastMillis() {
-        return Math.max(lastTime().latestMillis(), markedMillis(Long.MAX_VALUE));
+        return Math.max(lastTime().latestMillis(), lastMarkMillis());
     }
 
     /// The state after the last entry that follows the newest snapshot, or else the origin, without a gap.

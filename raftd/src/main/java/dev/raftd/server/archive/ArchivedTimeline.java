@@ -23,7 +23,7 @@ public record ArchivedTimeline(long id, long clusterId, BranchCause cause, long 
     public enum BranchCause {
         /// The archive began with this timeline, so it has no parent.
         FIRST,
-        /// A new cluster was restored or recovered.
+        /// A new cluster was restored or recovered, or the cluster has moved or taken the archive over.
         RESTORE,
         /// The parent was ahead of the cluster, or contradicted it.
         ROLLBACK,
@@ -69,6 +69,16 @@ public record ArchivedTimeline(long id, long clusterId, BranchCause cause, long 
     /// The files of the members that have taken part in this timeline.
     public List<String> memberNames(ArchiveTarget archive) throws IOException {
         return ArchiveNames.list(filesIn(archive), ArchiveNames.MEMBERS, StoredFile::name);
+    }
+
+    /// The file that registers a peer URL with a timeline. It omits the scheme, because enabling TLS is no move.
+    static String placeName(String peerUrl) {
+        return ArchiveNames.PLACES + "/" + hex(peerUrl.replaceFirst("^\\w+", "").hashCode());
+    }
+
+    /// The files of the peer URLs at which this timeline's cluster has run. Releases before 0.6.0 write none.
+    List<String> placeNames(ArchiveTarget archive) throws IOException {
+        return ArchiveNames.list(filesIn(archive), ArchiveNames.PLACES, StoredFile::name);
     }
 
     String name() {

@@ -12,7 +12,11 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,7 +36,16 @@ public final class Archiver {
     private static final String REPLACES_FILES = "the server ignores If-None-Match, so two clusters that start an archive at the same "
             + "moment can overwrite each other's files; give each cluster its own prefix";
 
-    public record Environment(InstantSource clock, LongSupplier monotonicMillis, LongSupplier random) {
+    /// @param peerUrls those at which the members run now; empty if they are unknown
+    public record Environment(InstantSource clock, LongSupplier monotonicMillis, LongSupplier random, Supplier<List<String>> peerUrls) {
+        public Environment(InstantSource clock, LongSupplier monotonicMillis, LongSupplier random) {
+            this(clock, monotonicMillis, random, List::of);
+        }
+
+        Set<String> placeNames() {
+            return peerUrls.get().stream().map(ArchivedTimeline::placeName).collect(Collectors.toCollection(TreeSet::new));
+        }
+
         /// Never 0.
         long newId() {
             return random.getAsLong() | 1;
@@ -104,6 +117,7 @@ public final class Archiver {
     /// @param isLast whether the member is about to stop
     public boolean writeChanges(boolean isLast) {
         long term = source.leadingTerm();
+        timelines.noteLeader();
         if (term == 0) {
             writer = null;
             writing.forget();
@@ -111,17 +125,34 @@ public final class Archiver {
             lastSuccessMillis = environment.monotonicMillis.getAsLong();
             return false;
         }
-        attempt(writing, () -> write(writerFor(term), isLast));
+        attempt(writing, () -> {
+            ChunkWriter current = writerFor(term);
+            return current != null && write(current, isLast);
+        });
         return true;
     }
 
-    private ChunkWriter writerFor(long term) throws IOException {
+    /// Returns null while the leader watches for another writer.
+    private @Nullable ChunkWriter writerFor(long term) throws IOException {
         ChunkWriter current = writer;
         if (current != null && current.claim().term() == term && current.claim().isValid() && current.findsLastMark()) {
+            try {
+                timelines.review(current.claim());
+            } catch (ArchiveException excluded) {
+                writer = null;
+                throw excluded;
+            }
             return current;
         }
         writer = null;
-        current = new ChunkWriter(timelines.claim(term, archivedMillis()), source, times, environment);
+        ArchiveClaim claim = timelines.claim(term, archivedMillis());
+        if (claim == null) {
+            if (writing.message() == null) {
+                lastSuccessMillis = environment.monotonicMillis.getAsLong();
+            }
+            return null;
+        }
+        current = new ChunkWriter(claim, source, times, environment);
         LOG.info("writing the backup to {}, after entry {}", current.claim().files().location(), current.archived().index());
         lastMarkMillis = 0;
         writer = current;
@@ -130,7 +161,7 @@ public final class Archiver {
 
     private boolean write(ChunkWriter current, boolean isLast) throws IOException {
         ArchiveClaim claim = current.claim();
-        claim.register();
+        claim.register(environment.placeNames());
         testTarget(claim);
         current.gaps().readAcceptances();
         long roundMillis = clock.millis();
@@ -283,12 +314,19 @@ public final class Archiver {
             sinceMillis = Math.min(sinceMillis, now - silentMillis);
         }
         ArchiveGap gap = current == null ? null : current.gaps().unaccepted();
-        return new BackupStatus(location, true, safe.index(), safe.revision(), lagEntries, Math.max(0, now - sinceMillis), problem(current),
-                checkedTerm != term && !isStuck,
-                writing.cause() instanceof ArchiveException e && e.fault() == ArchiveException.ArchiveFault.OTHER_CLUSTER,
+        ArchiveException.ArchiveFault fault = writing.cause() instanceof ArchiveException e ? e.fault() : null;
+        ArchivedTimeline rival = current == null ? null : timelines.rival();
+        String problem = problem(current);
+        boolean isContested = fault == ArchiveException.ArchiveFault.OTHER_WRITER || (problem == null && rival != null);
+        if (problem == null && rival != null) {
+            problem = "the archive " + location + " has two writers: another cluster writes timeline " + rival.label()
+                    + " beside this one; stop that cluster, or give it another --backup-to";
+        }
+        return new BackupStatus(location, true, safe.index(), safe.revision(), lagEntries, Math.max(0, now - sinceMillis), problem,
+                checkedTerm != term && !isStuck, fault == ArchiveException.ArchiveFault.OTHER_CLUSTER,
                 current == null ? null : current.claim().proof().timeline().label(),
                 Objects.equals(replacesFiles, true) ? REPLACES_FILES : null, lost(timelines.uncommittedLosses()),
-                gap == null ? null : gap.sentence(location));
+                gap == null ? null : gap.sentence(location), isContested);
     }
 
     private List<LostRevisions> lost(List<LostChanges> uncommitted) {

@@ -13,7 +13,25 @@ final class TenureIds {
     private static final int LOCATION_BITS = 20;
     private static final int MARK = 0x5a7;
 
+    /// The ids of real timelines are random and odd.
+    private static final long EXCLUSION = 0x6b65_7074_0000_0000L;
+    private static final long EXCLUSION_RANDOM_BITS = 0xffff_fffeL;
+
     private TenureIds() {}
+
+    /// A timeline id that no archive has. A tenure in it records that the cluster stays out of its target. Earlier releases miss that
+    /// timeline, so their leaders write nothing either.
+    static long exclusion(long random) {
+        return EXCLUSION | (random & EXCLUSION_RANDOM_BITS);
+    }
+
+    static boolean isExclusion(Ancestry.Tenure tenure) {
+        return (tenure.timeline() & ~EXCLUSION_RANDOM_BITS) == EXCLUSION;
+    }
+
+    static boolean isAt(String location, Ancestry.Tenure tenure) {
+        return (int) tenure.id() == suffix(location);
+    }
 
     static long of(long random, String location) {
         return ((long) Long.hashCode(random) << Integer.SIZE) | suffix(location);

@@ -8,7 +8,9 @@ import dev.raftd.server.kv.Ancestry;
 import dev.raftd.server.kv.Ancestry.StorePoint;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,17 @@ record TenureMark(long term, long id, StorePoint shared) {
         ArchiveNames.visit(target, ArchiveNames.TENURES, term, TenureMark::parse,
                 mark -> mark.term < term || (marks.add(mark) && marks.size() <= Ancestry.ROWS_MAX));
         return marks;
+    }
+
+    /// The last index of each tenure of a timeline that ends at `lastIndex`, by its id.
+    static Map<Long, Long> ends(ArchiveTarget target, long lastIndex) throws IOException {
+        Map<Long, Long> ends = new HashMap<>();
+        long end = lastIndex;
+        for (TenureMark mark : ArchiveNames.list(target, ArchiveNames.TENURES, TenureMark::parse).reversed()) {
+            ends.putIfAbsent(mark.id, end);
+            end = Math.min(end, mark.shared.index());
+        }
+        return ends;
     }
 
     private static @Nullable TenureMark parse(StoredFile file) {

@@ -61,7 +61,15 @@ record TimelineRules(long clusterId, Ancestry ancestry) {
     /// Null if this cluster has written no timeline, or only below format level 5.
     @Nullable
     Tenure lastOwnTenure() {
-        return ancestry.tenures().reversed().stream().filter(tenure -> !tenure.isInherited()).findFirst().orElse(null);
+        return ancestry.tenures().reversed().stream().filter(tenure -> !tenure.isInherited() && !TenureIds.isExclusion(tenure)).findFirst()
+                .orElse(null);
+    }
+
+    /// The tenure with which the cluster has recorded that it stays out of a target; null if it has not, or has written since.
+    @Nullable
+    Tenure exclusion(String location) {
+        Tenure last = ancestry.tenures().isEmpty() ? null : ancestry.tenures().getLast();
+        return last != null && !last.isInherited() && TenureIds.isExclusion(last) && TenureIds.isAt(location, last) ? last : null;
     }
 
     /// The timeline that the cluster wrote last, if the target lacks it; otherwise 0.
@@ -121,12 +129,13 @@ record TimelineRules(long clusterId, Ancestry ancestry) {
 
     /// Decides on a branch, given the other timelines, too. Returns null if the leader may append.
     @Nullable
-    Branching branching(TimelineTree tree, Map<ArchivedTimeline, ArchiveTail> tails, ArchivedTimeline home, Verdict verdict) {
+    Branching branching(TimelineTree tree, Map<ArchivedTimeline, ArchiveTail> tails, ArchivedTimeline home, Verdict verdict,
+            WriterRules.Admission.Write admission) {
         ArchiveTail own = Objects.requireNonNull(tails.get(home));
         boolean isRestored = verdict.branch == BranchCause.RESTORE;
         long leftMillis = isRestored ? firstStartMillis(tree, home) - 1 : Math.max(home.startedMillis(), own.lastMillis());
         List<ArchivedTimeline> successors = tree.timelines().stream()
-                .filter(other -> supersedes(other, Objects.requireNonNull(tails.get(other)), leftMillis) && !other.equals(home)).toList();
+                .filter(other -> supersedes(other, leftMillis) && !other.equals(home) && !admission.foreign().contains(other)).toList();
         StorePoint end = new StorePoint(own.reachedIndex(), own.last().revision());
         StorePoint shared = verdict.branch == null ? verdict.shared.min(end) : verdict.shared;
         // an earlier leader has found the rollback while its log still showed it
@@ -145,6 +154,9 @@ record TimelineRules(long clusterId, Ancestry ancestry) {
             addLoss(losses, other, Objects.requireNonNull(tails.get(other)), kept);
         }
         BranchCause cause = losses.isEmpty() || isRestored ? verdict.branch : BranchCause.ROLLBACK;
+        if (cause == null && admission.needsTimeline()) {
+            cause = BranchCause.RESTORE;
+        }
         return cause == null ? null : new Branching(cause, shared, List.copyOf(losses), recorded != null);
     }
 
@@ -154,10 +166,10 @@ record TimelineRules(long clusterId, Ancestry ancestry) {
                 .mapToLong(ArchivedTimeline::startedMillis).min().orElse(Long.MAX_VALUE);
     }
 
-    /// Whether a timeline, wherever it is in the tree, began or received entries after the cluster's last write to the archive. A rehearsal
-    /// beside the cluster also receives entries during an election, so those count only after a longer absence.
-    private static boolean supersedes(ArchivedTimeline other, ArchiveTail tail, long leftMillis) {
-        return other.startedMillis() > leftMillis || tail.lastEntryMillis() - ChunkWriter.CLOCK_SKEW_MILLIS_MAX > leftMillis;
+    /// Whether a timeline, wherever it is in the tree, began after the cluster's last write to the archive. One that began earlier belongs
+    /// to a second cluster beside this one.
+    private static boolean supersedes(ArchivedTimeline other, long leftMillis) {
+        return other.startedMillis() > leftMillis;
     }
 
     private static void addLoss(List<LostChanges> losses, ArchivedTimeline timeline, ArchiveTail tail, StorePoint kept) {

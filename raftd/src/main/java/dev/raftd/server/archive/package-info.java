@@ -7,6 +7,7 @@
 ///     new ChunkCursor(files, timeline.clusterId(), base.index(), range.lastIndex()).read();
 ///
 ///     Archiver ─┬─ TimelineChoice ── Descent ── TimelineRules      where the leader may write
+///               │     └─ WriterWatch ── WriterRules                which of two clusters may
 ///               ├─ ChunkWriter, SnapshotUploader                   each with an ArchiveClaim
 ///               └─ ChunkMerger, ExpiredFiles ── RetentionRules     what may be deleted
 ///
@@ -32,6 +33,9 @@
 ///
 ///     accepted/tenure-ID                                        the target may lack the timeline of this tenure
 ///     accepted/gap-FIRST-LAST                                   in a timeline: this gap raises no warning
+///     takeovers/TIME-TENURE                                     a cluster that stayed out may write; see `Takeover`
+///
+/// Earlier releases also ignore `places/HASH` in a timeline: an empty file for each peer URL of its cluster.
 ///
 /// Numbers have 16 or more decimal digits, so that names sort by index. A chunk's name starts with its last index, so that a listing can
 /// start at any entry. Ids and hashes are hexadecimal. Times are milliseconds since the epoch. Other files are ignored.
@@ -53,6 +57,8 @@
 /// 8. The status reports the newest state that can be restored, not the last one that was written.
 /// 9. A leader writes nothing to a target that lacks the cluster's last timeline, and reports each gap, until an operator accepts that.
 ///    A new `--backup-to` counts as accepted; see `TenureIds`.
+/// 10. Of two running clusters, the later writer stays out until an operator hands it the archive, and its writes raise no alarm about
+///    a rollback in the earlier one; see `WriterRules`.
 ///
 /// Threads: `archive` writes chunks, and `archive-upkeep` uploads snapshots, merges chunks and deletes old files. The raft loop only notes
 /// times, and never waits for them. Targets are thread-safe, and catalogs are immutable.

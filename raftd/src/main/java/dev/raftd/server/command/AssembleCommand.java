@@ -174,8 +174,11 @@ final class AssembleCommand implements Callable<Integer> {
         Disk parent = RealDisk.openReadOnly(Objects.requireNonNullElse(backup.getParent(), backup));
         String fault;
         try (DiskFile file = parent.open(String.valueOf(backup.getFileName()), Disk.OpenMode.READ)) {
-            long clusterId = new BackupReader(file::read, file.size()).clusterId();
-            if (owner == null || owner.clusterId() == clusterId) {
+            BackupReader reader = new BackupReader(file::read, file.size());
+            if (owner == null || owner.clusterId() == reader.clusterId()) {
+                while (reader.next() != null) {
+                    // reading verifies the checksums
+                }
                 return;
             }
             fault = "belongs to another cluster than " + dataDir;

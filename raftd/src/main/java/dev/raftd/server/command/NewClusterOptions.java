@@ -7,10 +7,15 @@ import dev.raftd.server.recovery.FoundersOrigin;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.TargetDirectory.RevisionBump;
 import dev.raftd.server.recovery.TargetDirectory;
+import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.storage.DataDirRewrite;
+import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.RealDisk;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -39,26 +44,41 @@ final class NewClusterOptions {
     /// @param cluster describes the new cluster in the commands that are printed if the directory holds etcd's data
     TargetDirectory target(Path path, Founders founders, List<Path> sources, EtcdDataDir.RestoreOptions cluster)
             throws UsageException, RecoveryException {
+        return target(path, founders, sources, cluster, null);
+    }
+
+    /// @param onSetAside receives the new path of the directory's data, which moves once the source is verified; null to refuse data
+    TargetDirectory target(Path path, Founders founders, List<Path> sources, EtcdDataDir.RestoreOptions cluster,
+            @Nullable Consumer<String> onSetAside) throws UsageException, RecoveryException {
         long revisions = bump == null ? RevisionBump.DEFAULT.revisions() : bump;
         if (revisions < 0 || revisions > REVISIONS_MAX) {
             throw new UsageException("--bump-revision: must be between 0 and 2^53");
         }
         if (RealDisk.isDirectory(path)) {
-            requireUnused(path, sources, cluster);
+            requireUnused(path, sources, cluster, onSetAside != null);
         } else if (RealDisk.exists(path) && !RealDisk.isSymbolicLink(RealDisk.resolve(path))) {
             throw RecoveryException.exists("--data-dir: " + path + " is not a directory; use a new path or an empty directory");
         }
-        return new TargetDirectory(path.toString(), () -> RealDisk.open(path), founders,
+        return new TargetDirectory(path.toString(), () -> open(path, onSetAside), founders,
                 new RevisionBump(revisions, markCompacted == null ? revisions > 0 : markCompacted), TargetDirectory.now());
     }
 
-    private static void requireUnused(Path path, List<Path> sources, EtcdDataDir.RestoreOptions cluster) throws RecoveryException {
+    private static Disk open(Path path, @Nullable Consumer<String> onSetAside) throws IOException {
+        Disk dir = RealDisk.open(path);
+        if (onSetAside != null) {
+            Optional.ofNullable(KeptCopies.setAside(dir, name -> RealDisk.exists(Path.of(name)))).ifPresent(onSetAside);
+        }
+        return dir;
+    }
+
+    private static void requireUnused(Path path, List<Path> sources, EtcdDataDir.RestoreOptions cluster, boolean mayHaveData)
+            throws RecoveryException {
         boolean hasData = DataDirRewrite.hasData(RealDisk.openReadOnly(path));
         EtcdDataDir etcd = hasData && RealDisk.exists(path.resolve("identity")) ? null : EtcdDataDir.find(path, null);
         if (etcd != null && !etcd.allowsRestoreOf(sources.getFirst())) {
             throw etcd.refusal(cluster);
         }
-        if (hasData) {
+        if (hasData && !mayHaveData) {
             throw RecoveryException.holdsData(path.toString());
         }
         if (etcd != null) {

@@ -57,6 +57,10 @@ final class RestoreCommand implements Callable<Integer> {
             "Data directory to create; must be new or empty (default: raftd-ID or NAME.etcd)."})
     private @Nullable String dataDir;
 
+    @Option(names = "--set-aside", description = {
+            "Once the backup is verified, move the data in the data directory into its subdirectory set-aside-N."})
+    private boolean setsAside;
+
     @Mixin
     private RestoredMembers members = new RestoredMembers();
 
@@ -134,7 +138,7 @@ final class RestoreCommand implements Callable<Integer> {
         Path directory = directory();
         // a URL is no part of the data directory
         Path source = ArchiveAccess.isUrl(file) ? directory.getRoot() : RealDisk.resolve(OptionValues.path("FILE", file));
-        TargetDirectory target = newCluster.target(directory, founders(), List.of(source), members.options());
+        TargetDirectory target = target(source);
         Path existing = directory;
         while (!RealDisk.isDirectory(existing) && existing.getParent() != null) {
             existing = existing.getParent();
@@ -154,8 +158,17 @@ final class RestoreCommand implements Callable<Integer> {
             throw new UsageException("FILE: " + given + " is a directory; specify a backup file or the archive of --backup-to, "
                     + "or use 'raftd recover' for a data directory");
         }
-        TargetDirectory target = newCluster.target(directory(), founders(), List.of(path), members.options());
+        TargetDirectory target = target(path);
         return BackupRestore.run(RealDisk.openReadOnly(parent), path.getFileName().toString(), checks(path), target, progress);
+    }
+
+    private TargetDirectory target(Path source) throws UsageException, RecoveryException {
+        return newCluster.target(directory(), founders(), List.of(source), members.options(), setsAside ? this::reportSetAside : null);
+    }
+
+    private void reportSetAside(String copy) {
+        spec.commandLine().getOut().println("moved the data to " + copy);
+        spec.commandLine().getOut().flush();
     }
 
     private Founders founders() throws UsageException {

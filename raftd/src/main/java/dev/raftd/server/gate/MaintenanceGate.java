@@ -2,6 +2,7 @@ package dev.raftd.server.gate;
 
 import dev.raftd.api.AcceptedArchive;
 import dev.raftd.api.Alarm;
+import dev.raftd.api.ArchiveTakeover;
 import dev.raftd.api.ClearedAlarm;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.CommandText;
@@ -78,10 +79,19 @@ public final class MaintenanceGate {
 
     /// @param accept changes the archive and then replies; it is called after a linearizable read, and must not block
     public void acceptArchive(Caller caller, Consumer<Reply<AcceptedArchive>> accept, Reply<AcceptedArchive> reply) {
-        guard.administer(caller, Action.Administration.SET_ALARM, "backup accept", reply,
+        changeArchive(caller, "backup accept", accept, reply);
+    }
+
+    /// Like [#acceptArchive].
+    public void takeOverArchive(Caller caller, Consumer<Reply<ArchiveTakeover>> takeOver, Reply<ArchiveTakeover> reply) {
+        changeArchive(caller, "backup take-over", takeOver, reply);
+    }
+
+    private <T> void changeArchive(Caller caller, String name, Consumer<Reply<T>> change, Reply<T> reply) {
+        guard.administer(caller, Action.Administration.SET_ALARM, name, reply,
                 (requests, audited) -> requests.read(false, audited.after((StoreView view) -> {
                     view.close();
-                    accept.accept(audited);
+                    change.accept(audited);
                 })));
     }
 

@@ -90,6 +90,22 @@ public record ArchiveComparison(@Nullable LogEnd log, String location, ArchiveFi
         return newer() == Newer.ARCHIVE && !isOfOtherCluster();
     }
 
+    /// Whether the archive is known to have every entry that the log's member has applied. A higher index does not show that after a
+    /// rollback, or if a copy of the cluster has written.
+    boolean containsLog() {
+        RestorableEnd end = end();
+        AppliedPast past = log == null ? null : log.past();
+        if (end == null || !continuesLog()) {
+            return false;
+        }
+        // below format level 5, there is only one history
+        if (past == null || past.tenureEnds().isEmpty() || end.tenureEnds().isEmpty()) {
+            return true;
+        }
+        return past.tenureEnds().entrySet().stream()
+                .anyMatch(own -> past.index() <= Math.min(own.getValue(), end.tenureEnds().getOrDefault(own.getKey(), 0L)));
+    }
+
     /// Whether a recovery from the log loses, or may lose, writes that the archive has.
     public boolean mayLoseWrites() {
         return newer() == Newer.ARCHIVE || newer() == Newer.UNKNOWN || newer() == Newer.DIVERGED;
@@ -166,8 +182,8 @@ public record ArchiveComparison(@Nullable LogEnd log, String location, ArchiveFi
     }
 
     private static String restore(ArchiveComparison comparison) {
-        return "keep the remaining data with 'raftd recover set-aside DIR', and run this for each member, adding its --config-file or its "
-                + "id, list of members and data directory: " + PrintedCommand.join("raftd", "restore", comparison.location()) + " "
-                + PrintedCommand.join(comparison.restoreOptions());
+        return "run this for each member, adding its --config-file or its id, list of members and data directory: "
+                + PrintedCommand.join("raftd", "restore", comparison.location()) + " " + PrintedCommand.join(comparison.restoreOptions())
+                + " " + RestoreScript.SET_ASIDE;
     }
 }

@@ -4,22 +4,35 @@ import dev.raftd.api.BackupStatus.LostRevisions;
 import dev.raftd.api.RecoveryAdvice;
 import dev.raftd.quorum.MajorityConfig;
 import dev.raftd.server.archive.ArchiveFinding;
+import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.repair.MemberSite.LogEnd;
 import dev.raftd.server.storage.Identity;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the data with which a cluster should continue after a loss. No IO.
+/// Chooses the data with which a cluster should continue after a loss. A command that replaces data is ready to run only if the
+/// evidence shows that it loses nothing; otherwise it is a comment under a line that names the loss. No IO.
 ///
 /// @param location null if the member has no `--backup-to`
 public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullable String location, ArchiveFinding archive) {
     private static final String AGAIN = "and run 'raftctl why' again";
+
+    /// The store of the member that advises.
+    ///
+    /// @param timelines the ids of those that its cluster has written
+    public record AdvisingStore(long index, long revision, Set<String> timelines) {
+        public static AdvisingStore of(StoreState store) {
+            return new AdvisingStore(store.appliedIndex(), store.revision(), store.ancestry().tenures().stream()
+                    .filter(tenure -> !tenure.isInherited()).map(tenure -> Identity.hex(tenure.timeline())).collect(Collectors.toSet()));
+        }
+    }
 
     public RecoveryAdvice advice() {
         return advice(List.of());
@@ -27,12 +40,17 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
 
     /// @param lost what the cluster has lost by rollbacks, oldest first
     public RecoveryAdvice advice(List<LostRevisions> lost) {
+        return advice(lost, null);
+    }
+
+    /// @param store null if it is unknown
+    public RecoveryAdvice advice(List<LostRevisions> lost, @Nullable AdvisingStore store) {
         List<Seat> running = seats(seat -> seat.site().log() != null);
         if (running.stream().map(seat -> log(seat).clusterId()).distinct().count() > 1) {
             return undecided("the running members belong to different clusters; stop those of the wrong one, " + AGAIN, List.of());
         }
         if (hasQuorum()) {
-            return withQuorum(lost);
+            return withQuorum(lost, store);
         }
         if (!seats(Seat::hasUnreadData).isEmpty()) {
             return withUnreadData();
@@ -45,9 +63,9 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
         return seats(seat -> seat.site().log() != null).size() >= MajorityConfig.quorum(seats(seat -> !seat.isLearner()).size());
     }
 
-    private RecoveryAdvice withQuorum(List<LostRevisions> lost) {
+    private RecoveryAdvice withQuorum(List<LostRevisions> lost, @Nullable AdvisingStore store) {
         if (location != null && !lost.isEmpty()) {
-            return afterRollback(location, lost);
+            return afterRollback(location, lost, store);
         }
         ArchiveComparison comparison = comparison();
         if (comparison != null && comparison.newer() == ArchiveComparison.Newer.UNRELATED && !comparison.restoreOptions().isEmpty()) {
@@ -58,15 +76,26 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
         return undecided("a majority of the members has its data, so do not recover or restore", List.of());
     }
 
-    private RecoveryAdvice afterRollback(String archiveLocation, List<LostRevisions> lost) {
+    private RecoveryAdvice afterRollback(String archiveLocation, List<LostRevisions> lost, @Nullable AdvisingStore store) {
         LostRevisions last = lost.reversed().stream().filter(each -> each.count() > 0).findFirst().orElse(lost.getLast());
-        List<String> restore = script.fromArchive(archiveLocation, last.restoreOptions());
+        List<String> restore = script.fromArchive(archiveLocation, last.restoreOptions(), seat -> seat.hasData() || seat.isSilent());
         if (last.count() == 0) {
             return new RecoveryAdvice(RecoveryAdvice.UNDECIDED, "the archive has no lost keys; check the users and leases, and run "
                     + "'raftctl backup clear-alarm'", List.of(), notAdvised("To restore the timeline anyway:", restore));
         }
-        return new RecoveryAdvice("archive", "to get the lost writes back, restore timeline " + last.timeline()
-                + "; the cluster then lacks the writes that only it has, which stay in their own timeline", List.of(), restore);
+        String sentence = "to get the lost writes back, restore timeline " + last.timeline();
+        long firstOwn = lost.stream().mapToLong(LostRevisions::firstRevision).min().orElseThrow();
+        Seat newest = Objects.requireNonNull(survivor());
+        // another timeline may be that of a staging copy, which has deleted or changed this cluster's keys
+        boolean isOwnFuture = store != null && store.timelines.contains(last.timeline());
+        if (store != null && isOwnFuture && store.revision < firstOwn && store.index >= log(newest).index()) {
+            return new RecoveryAdvice("archive", sentence + "; no key has changed since the rollback, so stop the programs that write, "
+                    + "and afterwards repeat any change of users since then", List.of(), restore);
+        }
+        return new RecoveryAdvice("archive", sentence + "; the cluster then lacks the writes that only it has, which stay in their own "
+                + "timeline, so choose between the two", List.of(),
+                notAdvised("To restore it, and lose this cluster's writes from revision " + firstOwn + " on"
+                        + (isOwnFuture ? ":" : "; first make sure that no staging or test cluster wrote that timeline:"), restore));
     }
 
     /// Only `raftd recover assemble` can tell how far such data reaches, so it also compares the archive.
@@ -100,15 +129,19 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
         List<String> restore = script.fromArchive(comparison.location(), comparison.restoreOptions());
         List<String> recoverAnyway = notAdvised("To continue with that log, and lose the writes that only the archive has:",
                 script.fromSurvivor(survivor, hasSelfRepair, List.of("--i-accept-losing-writes")));
+        List<String> either = Stream
+                .concat(notAdvised("To restore the archive, and lose the writes that only that log has:", restore).stream(),
+                        recoverAnyway.stream())
+                .toList();
         return switch (comparison.newer()) {
             case LOG -> decided("survivor", "the log of " + survivor.label() + " has all that the archive has, so continue with that log",
                     recover);
-            case ARCHIVE -> decided("archive", "the archive is newer than the log of " + survivor.label() + ", so restore the archive",
-                    restore);
+            case ARCHIVE -> comparison.containsLog()
+                    ? decided("archive", "the archive is newer than the log of " + survivor.label() + ", so restore the archive", restore)
+                    : undecided("the archive is newer than the log of " + survivor.label() + ", but may continue another history, as after "
+                            + "a restore or a rollback; choose one of them", either);
             case DIVERGED -> undecided("the log of " + survivor.label() + " and the archive have different histories, as after a rollback; "
-                    + "choose one of them",
-                    Stream.concat(notAdvised("To restore the archive, and lose the writes that only that log has:", restore).stream(),
-                            recoverAnyway.stream()).toList());
+                    + "choose one of them", either);
             case UNKNOWN, UNRELATED -> undecided("the log of " + survivor.label()
                     + " cannot be compared with the archive; make this cluster's archive readable, " + AGAIN, recoverAnyway);
         };
@@ -162,7 +195,9 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
     }
 
     private RecoveryAdvice decided(String source, String sentence, List<String> lines) {
-        return new RecoveryAdvice(source, condition() + sentence, evidence(), lines);
+        return new RecoveryAdvice(source, condition() + sentence, evidence(), seats(Seat::isSilent).isEmpty()
+                ? lines
+                : notAdvised("To give up " + silent() + ", and lose the writes that no other member or archive has:", lines));
     }
 
     String condition() {

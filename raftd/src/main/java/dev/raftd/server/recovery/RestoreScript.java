@@ -4,13 +4,18 @@ import dev.raftd.api.QuotedText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Builds the shell commands that rebuild a cluster, after which its members start with their usual options. No command deletes data.
+/// Builds the shell commands that rebuild a cluster, after which its members start with their usual options. No command deletes data,
+/// and none moves a member's data before the data that replaces it has been read. The commands of one machine stop at the first failure.
 public record RestoreScript(MemberLaunch launch, List<Seat> seats) {
+    static final String SET_ASIDE = "--set-aside";
     private static final String STOP = "# Stop all members.";
+    private static final String ON_FAILURE = "# If a command fails, do not continue, and do not start the members.";
+    private static final String THEN = " &&";
     private static final String START = "# Start all members with their usual options.";
     private static final String SAME_ID = "# All members must have printed the same new cluster id.";
 
@@ -18,17 +23,23 @@ public record RestoreScript(MemberLaunch launch, List<Seat> seats) {
     ///
     /// @param options further options of `raftd restore`, which must select the same moment on all members
     public List<String> fromArchive(String location, List<String> options) {
+        return fromArchive(location, options, Seat::hasData);
+    }
+
+    /// @param setsAside the members whose data is replaced; on any other, the restore refuses a directory with data
+    List<String> fromArchive(String location, List<String> options, Predicate<Seat> setsAside) {
         List<String> lines = stopWithKeys();
         for (Seat seat : seats) {
-            lines.addAll(prepare(seat));
-            lines.add(command(List.of(List.of("raftd", "restore", location), options, identity(seat), members(), s3(seat))));
+            List<String> replace = setsAside.test(seat) ? List.of(SET_ASIDE) : List.of();
+            lines.add(heading(seat));
+            lines.add(command(List.of(List.of("raftd", "restore", location), options, identity(seat), members(), s3(seat), replace)));
         }
         lines.addAll(List.of(SAME_ID, START));
         return lines;
     }
 
     private List<String> stopWithKeys() {
-        List<String> lines = new ArrayList<>(List.of(STOP));
+        List<String> lines = new ArrayList<>(List.of(STOP, ON_FAILURE));
         if (launch.s3().needsKeys()) {
             lines.add("# Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to the members' keys.");
         }
@@ -56,7 +67,7 @@ public record RestoreScript(MemberLaunch launch, List<Seat> seats) {
         for (Seat seat : seats) {
             lines.add(heading(seat));
             if (seat.hasData()) {
-                lines.add(PrintedCommand.join("raftd", "recover", "set-aside", seat.site().dataDir(), "--for-restore", file));
+                lines.add(PrintedCommand.join("raftd", "recover", "set-aside", seat.site().dataDir(), "--for-restore", file) + THEN);
             }
             lines.add(command(List.of(List.of("raftd", "restore", file), identity(seat), members())));
         }
@@ -68,8 +79,8 @@ public record RestoreScript(MemberLaunch launch, List<Seat> seats) {
     List<String> fromSurvivor(Seat survivor, boolean hasSelfRepair, List<String> options) {
         String copy = survivor.site().nextCopy();
         List<String> apply = List.of("raftd", "recover", "apply", "--as-new-cluster", "--from", copy);
-        List<String> lines = new ArrayList<>(List.of(STOP));
-        lines.addAll(prepare(survivor));
+        List<String> lines = new ArrayList<>(List.of(STOP, ON_FAILURE));
+        lines.addAll(prepareFor(survivor.site().dataDir(), survivor));
         List<Seat> others = seats.stream().filter(seat -> !seat.equals(survivor)).toList();
         if (hasSelfRepair) {
             lines.add(command(List.of(apply, options, identity(survivor), List.of("--peer-url", survivor.peerUrl()))));
@@ -78,7 +89,7 @@ public record RestoreScript(MemberLaunch launch, List<Seat> seats) {
             lines.add(command(List.of(apply, options, identity(survivor), members())));
             lines.add(comment("Copy " + copy + " to the same path on the other members' machines."));
             for (Seat seat : others) {
-                lines.addAll(prepare(seat));
+                lines.addAll(prepareFor(copy, seat));
                 lines.add(command(List.of(apply, options, identity(seat), members())));
             }
             lines.add(SAME_ID);
@@ -126,6 +137,14 @@ public record RestoreScript(MemberLaunch launch, List<Seat> seats) {
     private static List<String> prepare(Seat seat) {
         return seat.hasData()
                 ? List.of(heading(seat), PrintedCommand.join("raftd", "recover", "set-aside", seat.site().dataDir()))
+                : List.of(heading(seat));
+    }
+
+    /// Sets a member's data aside if the directory that replaces it is intact. The next line runs only then.
+    private static List<String> prepareFor(String source, Seat seat) {
+        return seat.hasData()
+                ? List.of(heading(seat), PrintedCommand.join("raftd", "recover", "inspect", source, "--entries", "0") + THEN,
+                        PrintedCommand.join("raftd", "recover", "set-aside", seat.site().dataDir()) + THEN)
                 : List.of(heading(seat));
     }
 

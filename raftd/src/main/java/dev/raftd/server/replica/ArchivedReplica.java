@@ -137,6 +137,12 @@ public record ArchivedReplica(long clusterId, Replica replica, Recovery.Recovere
     }
 
     @Override
+    public long ledTerm() {
+        MemberView view = replica.view();
+        return view.leader() == 0 ? 0 : view.term();
+    }
+
+    @Override
     public AppliedState applied() {
         StoreState store = replica.view().store();
         return new AppliedState(store.appliedIndex(), store.revision(), store.hash());

@@ -165,7 +165,7 @@ final class ArchiveFiles {
                 case MISSING -> RecoveryFault.MISSING;
                 case NEWER_FORMAT -> RecoveryFault.NEWER_FORMAT;
                 case DAMAGED -> RecoveryFault.CORRUPT;
-                case OTHER_CLUSTER -> RecoveryFault.MIXED;
+                case OTHER_CLUSTER, OTHER_WRITER -> RecoveryFault.MIXED;
             }, message);
             case NoSuchFileException _ -> new RecoveryException(RecoveryFault.MISSING,
                     message + "; its retention period may have ended just now; run the command again");

@@ -3,6 +3,7 @@ package dev.raftd.server.restore;
 import dev.raftd.api.AcceptedArchive;
 import dev.raftd.api.ArchiveProgress;
 import dev.raftd.api.ArchiveReport;
+import dev.raftd.api.ArchiveTakeover;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
 import dev.raftd.server.archive.ArchiveSource;
@@ -11,6 +12,7 @@ import dev.raftd.server.archive.ArchivedTimeline;
 import dev.raftd.server.archive.Descent;
 import dev.raftd.server.archive.MissingPast;
 import dev.raftd.server.archive.RestorableRange;
+import dev.raftd.server.archive.Takeover;
 import dev.raftd.server.archive.TimelineTree;
 import dev.raftd.server.archive.TimelineTree.Ancestor;
 import dev.raftd.server.kv.Ancestry.StorePoint;
@@ -86,6 +88,12 @@ public final class MemberArchive {
     /// See [MissingPast#accept].
     public AcceptedArchive accept() throws RecoveryException {
         return new AcceptedArchive(ArchiveFiles.call(new MissingPast(target, member.source())::accept));
+    }
+
+    /// See [Takeover#record].
+    public ArchiveTakeover takeOver() throws RecoveryException {
+        return new ArchiveTakeover(target.location(),
+                ArchiveFiles.call(() -> Takeover.record(target, member.source(), System.currentTimeMillis())));
     }
 
     /// The store's revision at a time.

@@ -17,6 +17,7 @@ import dev.raftd.server.archive.ArchiveSource.AppliedState;
 import dev.raftd.server.archive.ArchivedTimeline;
 import dev.raftd.server.archive.MissingPast;
 import dev.raftd.server.archive.RestorableRange;
+import dev.raftd.server.archive.Takeover;
 import dev.raftd.server.archive.TimelineTree;
 import dev.raftd.server.kv.Ancestry.StorePoint;
 import dev.raftd.server.kv.Ancestry.Tenure;
@@ -231,6 +232,15 @@ final class BackupRules {
             }
         } catch (IOException e) {
             throw new RepairWorld.BrokenInvariant("BACKUP_RESUMES", String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// Does what `raftctl backup take-over` does.
+    void takeOver(RepairMember member) {
+        try {
+            check(Takeover.record(files, member.backup().source(), nowMillis()), "ONE_WRITER", "there is nothing to take over");
+        } catch (IOException e) {
+            throw new RepairWorld.BrokenInvariant("ONE_WRITER", String.valueOf(e.getMessage()));
         }
     }
 

@@ -25,6 +25,7 @@ import dev.raftd.server.restore.RestoreTarget;
 import dev.raftd.server.storage.DataDir;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,6 +47,7 @@ import java.util.stream.Stream;
 /// | `NOT_OK` | while the target lacks the cluster's timeline or a part of it, `why --check` does not print OK |
 /// | `ADVICE` | a survivor is preferred to the archive only if it has all archived writes |
 /// | `OWN_HISTORY` | a cluster neither changes nor reverts to another cluster's history |
+/// | `ONE_WRITER` | of two running clusters, the later one reports the other, and stays out until an operator hands it the archive |
 public final class BackupSimulation {
     private static final int EPISODES = 3;
     private static final long RECOVERY_NANOS = 150 * SECOND;
@@ -67,6 +69,8 @@ public final class BackupSimulation {
     /// The last timeline that a leader has reported as restorable.
     private long writtenTimeline;
     private long writes;
+    /// Whether the machines stand in for a second cluster, to which the promises of the first do not apply.
+    private boolean isStaging;
 
     private BackupSimulation(RepairWorld world) {
         this.world = world;
@@ -105,7 +109,96 @@ public final class BackupSimulation {
             pass(random.between(0, 20 * SECOND));
             rules.checkArchive();
         }
+        if (random.percent(50)) {
+            stageBeside();
+        }
         foundAgain();
+    }
+
+    /// A second cluster starts from the data of the first and with its `--backup-to`, while the first runs or restarts.
+    private void stageBeside() {
+        recover();
+        long timeline = writtenTimeline;
+        VolumeCopies production = stopAndCopy();
+        IdleWriter running = new IdleWriter(world, backup, timeline);
+        // with a short retention, the second cluster would expire the past of the first
+        boolean isRestarting = backup.retention.toMinutes() > 0 && random.percent(70);
+        isStaging = true;
+        backup.site = isRestarting || random.percent(50) ? "/staging" : "";
+        if (!isRestarting) {
+            running.run();
+        }
+        List<String> before = namesWithoutMarks();
+        if (random.percent(50)) {
+            attach(production);
+        } else {
+            restoreArchive();
+        }
+        if (isRestarting) {
+            returnAfterStaging(production);
+            return;
+        }
+        disturb();
+        awaitExclusion();
+        running.stop();
+        disturb();
+        awaitExclusion();
+        check(before.equals(namesWithoutMarks()), "ONE_WRITER", "a second cluster has changed the archive");
+        if (random.percent(50)) {
+            rules.takeOver(leaders().findFirst().orElseThrow());
+            recover();
+            world.coverage.hit("archive taken over");
+            backup.site = "";
+            attach(production);
+            awaitExclusion();
+        } else {
+            resume(production);
+        }
+    }
+
+    private void returnAfterStaging(VolumeCopies production) {
+        recover();
+        long timeline = leaders().findFirst().orElseThrow().backup().source().ancestry().tenures().getLast().timeline();
+        VolumeCopies staging = stopAndCopy();
+        IdleWriter running = new IdleWriter(world, backup, timeline);
+        running.run();
+        world.events.after(random.between(0, 10 * SECOND), running::stop);
+        resume(production);
+        world.coverage.hit("returned after a second cluster");
+        backup.site = "/staging";
+        attach(staging);
+        awaitExclusion();
+    }
+
+    private void resume(VolumeCopies production) {
+        backup.site = "";
+        attach(production);
+        endFaults();
+        await("ONE_WRITER", () -> leaders().anyMatch(leader -> leader.backup().archiver().status().timeline() != null));
+        recover();
+        check(leaders().allMatch(leader -> leader.backup().source().ancestry().losses().equals(production.ancestry.losses())), "ALARM",
+                "the writes of a second cluster count as a rollback");
+    }
+
+    private void awaitExclusion() {
+        endFaults();
+        await("ONE_WRITER", () -> world.isWhole() && leaders().map(leader -> leader.backup().archiver().status())
+                .anyMatch(status -> status.contested() && status.needsAttention() && status.timeline() == null));
+        world.coverage.hit("second cluster stays out");
+    }
+
+    private List<String> namesWithoutMarks() {
+        return backup.files.keySet().stream().filter(name -> !name.contains("complete/")).toList();
+    }
+
+    private VolumeCopies stopAndCopy() {
+        RepairMember member = world.running().stream().max(Comparator.comparingLong(each -> each.turns.store().appliedIndex()))
+                .orElse(null);
+        long clusterId = world.clusterId();
+        Ancestry ancestry = member == null ? Ancestry.NONE : member.backup().source().ancestry();
+        endHistory(0);
+        return new VolumeCopies(clusterId, world.machines.stream().map(machine -> machine.disk().copy()).toList(), ancestry,
+                new TreeMap<>(backup.reachedMillis));
     }
 
     private void loseOneVolume() {
@@ -214,6 +307,13 @@ public final class BackupSimulation {
     private void restore() {
         Set<Bytes> expected = promised;
         loseAllVolumes();
+        restoreArchive();
+        disturb();
+        recover();
+        check(promised.containsAll(expected), "TRUE_STATUS", "the restored cluster lacks writes that were reported as restorable");
+    }
+
+    private void restoreArchive() {
         world.machines.forEach(machine -> machine.replaceVolume(new SimDisk()));
         backup.fault = SimTarget.TargetFault.NONE;
         world.levelMax = FormatLevel.NEWEST;
@@ -242,9 +342,6 @@ public final class BackupSimulation {
         } catch (RecoveryException e) {
             throw new RepairWorld.BrokenInvariant("EXACT_RESTORE", String.valueOf(e.getMessage()));
         }
-        disturb();
-        recover();
-        check(promised.containsAll(expected), "TRUE_STATUS", "the restored cluster lacks writes that were reported as restorable");
     }
 
     /// The copies may also be from a history that an earlier disaster has ended.
@@ -279,6 +376,7 @@ public final class BackupSimulation {
 
     private void foundAgain() {
         loseAllVolumes();
+        isStaging = false;
         endFaults();
         pass(SECOND);
         List<String> names = List.copyOf(backup.files.keySet());
@@ -374,7 +472,7 @@ public final class BackupSimulation {
         long endNanos = world.events.nowNanos() + nanos;
         while (world.events.nowNanos() < endNanos) {
             world.events.run(Math.min(endNanos, world.events.nowNanos() + random.between(1, SECOND)), () -> true);
-            leaders().forEach(this::checkLeader);
+            leaders().filter(_ -> !isStaging).forEach(this::checkLeader);
         }
     }
 

@@ -28,6 +28,8 @@ final class SimBackup {
     SimTarget.TargetFault fault = SimTarget.TargetFault.NONE;
     /// Like [#firstMillis], but rolled back with the volumes, because the cluster can then reach the same store again.
     Map<Long, Long> reachedMillis = new TreeMap<>();
+    /// Distinguishes the peer URLs of a second cluster, for which the same machines stand in.
+    String site = "";
     private final RepairWorld world;
     /// When any member first had a store, by its hash.
     private final Map<Long, Long> firstMillis = new TreeMap<>();
@@ -46,7 +48,8 @@ final class SimBackup {
             }
         });
         Archiver archiver = new Archiver(new ArchiveSettings(target, retention), source, commits,
-                new Archiver.Environment(world::wallClock, () -> world.events.nowNanos() / RunParameters.MILLIS, world.random::nextLong));
+                new Archiver.Environment(world::wallClock, () -> world.events.nowNanos() / RunParameters.MILLIS, world.random::nextLong,
+                        () -> world.machines.stream().map(machine -> machine.url + site).toList()));
         fibers.repeat(member.machine, archiver.tasks(), () -> true);
         return new MemberBackup(source, archiver);
     }

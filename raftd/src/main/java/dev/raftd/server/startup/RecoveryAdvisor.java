@@ -109,7 +109,7 @@ public final class RecoveryAdvisor {
         List<String> urls = config.follow().urls().isEmpty() && follow != null && follow.isReadOnly()
                 ? follow.contact().urls()
                 : config.follow().urls();
-        RecoveryAdvice ordinary = rules.advice(lost);
+        RecoveryAdvice ordinary = rules.advice(lost, store == null ? null : DisasterRules.AdvisingStore.of(store));
         if (urls.isEmpty()) {
             return ordinary;
         }

@@ -106,7 +106,7 @@ abstract class ArchiverFixture {
 
     final Archiver archiverOf(FakeLeader member) {
         return new Archiver(new ArchiveSettings(target, RETENTION), member, member.times,
-                new Archiver.Environment(clock, () -> now.toEpochMilli(), ids::nextLong));
+                new Archiver.Environment(clock, () -> now.toEpochMilli(), ids::nextLong, () -> member.peerUrls));
     }
 
     /// Lets time pass, and runs both tasks once.

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class FakeLeader implements ArchiveSource {
     long clusterId = TestArchive.CLUSTER;
     Set<Long> directoryIds = Set.of(1L);
+    List<String> peerUrls = List.of();
     long leadingTerm = 2;
     boolean hasQuorum = true;
     /// Whether all members support timelines.
@@ -121,6 +122,11 @@ public final class FakeLeader implements ArchiveSource {
     @Override
     public long leadingTerm() {
         return leadingTerm;
+    }
+
+    @Override
+    public long ledTerm() {
+        return entryTerm;
     }
 
     @Override

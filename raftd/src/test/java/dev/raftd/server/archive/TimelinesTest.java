@@ -243,24 +243,6 @@ final class TimelinesTest extends ArchiverFixture {
         assertThat(run(archiverOf(leader.elect())).lost()).map(LostRevisions::timeline).containsExactly(b, c);
     }
 
-    @Test
-    void timelineThatBeganBesideTheClusterSupersedesItOnlyAfterALongerAbsence() {
-        copy.clusterId = 43;
-        Archiver beside = archiverOf(copy);
-        String other = run(beside).timeline();
-        run(archiver);
-        now = now.plusSeconds(3);
-        copy.put("during an election");
-        run(beside);
-        assertThat(run(archiverOf(leader.elect())).lost()).isEmpty();
-
-        now = now.plusSeconds(60);
-        copy.put("later");
-        run(beside);
-
-        assertThat(run(archiverOf(leader.elect())).lost()).map(LostRevisions::timeline).containsExactly(other);
-    }
-
     /// Starts a timeline of another cluster at the end of the first one, as a restore does.
     private String restoreAndPut(String key) {
         FakeLeader restored = leader.copy().elect().put(key);

@@ -203,6 +203,22 @@ final class RestoreCommandTest {
     }
 
     @Test
+    void dataIsSetAsideOnlyForABackupThatCanBeRestored() throws Exception {
+        String member = " --id 1 --data-dir @1 --peers " + NUMBERED;
+        succeed("restore @backup --set-aside" + member);
+        Identity former = identity("1");
+        write("cut", Arrays.copyOf(database, database.length / 2));
+        Files.createDirectory(dir.resolve("unmounted"));
+        for (String source : List.of("@typo", "@cut", "@unmounted --timeline 1")) {
+            assertThat(run("restore " + source + " --set-aside" + member)).isNotZero();
+            assertThat(identity("1")).isEqualTo(former);
+        }
+        succeed("restore @backup --set-aside --cluster-token other" + member);
+        assertThat(output).startsWith("moved the data to @1/set-aside-3");
+        assertThat(identity("1/set-aside-3")).isEqualTo(former).isNotEqualTo(identity("1"));
+    }
+
+    @Test
     void etcdsConfigurationFileGivesTheSameClusterAsFlags() throws Exception {
         Files.writeString(dir.resolve("a.yml"), "name: a\ndata-dir: " + dir + "/a\ninitial-cluster: " + THREE
                 + "\ninitial-cluster-token: t\npeer-transport-security: {auto-tls: true}\ndata_dir: other");

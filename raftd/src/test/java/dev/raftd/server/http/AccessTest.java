@@ -139,7 +139,8 @@ final class AccessTest extends UsersServerTest {
     void routesThatCanShowAnyKeyNeedEveryPermission() {
         assertThat(paths(route -> route.access() == Access.ROOT)).contains(Paths.LOG, Paths.READY, Paths.READY_STREAM, Paths.JOURNEY,
                 Paths.JOURNEY_CLUSTER, Paths.LIVE, Paths.SNAPSHOT, Paths.RECORD, Paths.PROCESS_LOG, Paths.BACKUP,
-                Paths.BACKUP_VERIFY, Paths.BACKUP_ACCEPT, Paths.BACKUP_REVISION, Paths.BACKUP_KEYS, "/v3/maintenance/snapshot");
+                Paths.BACKUP_VERIFY, Paths.BACKUP_ACCEPT, Paths.BACKUP_TAKE_OVER, Paths.BACKUP_REVISION, Paths.BACKUP_KEYS,
+                "/v3/maintenance/snapshot");
     }
 
     @Test

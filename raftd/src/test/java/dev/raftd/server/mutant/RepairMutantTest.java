@@ -53,6 +53,8 @@ class RepairMutantTest {
             Map.entry("trustsTheClusterId", new Expected("OWN_HISTORY", 2)),
             Map.entry("startsAnArchiveBelowTheMountPoint", new Expected("NOT_OK", 4)),
             Map.entry("callsAGapHealthy", new Expected("NOT_OK", 5)),
+            Map.entry("writesBesideARunningCluster", new Expected("ONE_WRITER", 1)),
+            Map.entry("takesASecondClusterForARollback", new Expected("ALARM", 1)),
             Map.entry("overlooksASibling", new Expected("ALARM", 1)));
 
     private static final Map<String, Expected> EXPECTED_OF_COPY = Map.ofEntries(

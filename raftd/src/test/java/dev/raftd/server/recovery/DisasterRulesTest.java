@@ -2,6 +2,7 @@ package dev.raftd.server.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.BackupStatus.LostRevisions;
 import dev.raftd.api.Member;
 import dev.raftd.api.RecoveryAdvice;
 import dev.raftd.server.archive.ArchiveFinding;
@@ -90,8 +91,57 @@ class DisasterRulesTest {
     void theCommandsNameTheCurrentMembersAndKeepTheSurvivorsData() {
         String restore = "raftd restore /backup --to-revision 90 --id N --data-dir /disk1/raftd-N "
                 + "--peers 1=http://a,2=http://b,4=http://d --cluster-token=t";
-        assertThat(commands(advice(1, 1, ARCHIVE))).containsExactly("raftd recover set-aside /disk1/raftd-1", restore.replace("N", "1"),
-                restore.replace("N", "2"), restore.replace("N", "4"));
+        answerEmpty();
+        assertThat(commands(advice(1, 1, ARCHIVE))).containsExactly(restore.replace("N", "1") + " --set-aside", restore.replace("N", "2"),
+                restore.replace("N", "4"));
+    }
+
+    private void answerEmpty() {
+        Map.of("http://b", "2", "http://d", "4").forEach((url, key) -> states.put(url, new PeerState(Phase.LOST, 0, List.of(), null, 0)
+                .withSite(new MemberSite(key, "/disk1/raftd-" + key, null, "/kept", MemberSite.EMPTY, null))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"99", "100"})
+    void noCommandIsReadyWhileAMemberThatMayHaveLaterWritesIsSilent(long index) {
+        RecoveryAdvice advice = advice(index, 3, ARCHIVE);
+        assertThat(commands(advice)).isEmpty();
+        assertThat(advice.script().getFirst()).contains("member 2 and member 4", "lose the writes");
+    }
+
+    @Test
+    void theSurvivorsDataMovesOnlyIfItCanBeRead() {
+        answerEmpty();
+        assertThat(String.join(" ", commands(advice(100, 3, ARCHIVE)))).startsWith(
+                "raftd recover inspect /disk1/raftd-1 --entries 0 && raftd recover set-aside /disk1/raftd-1 && raftd recover apply ");
+    }
+
+    /// The survivor has applied entry 50. In the archive, tenure 6 ends at entry 60, and tenure 7 at entry 100.
+    @ParameterizedTest
+    @CsvSource({"42, 6, 9999, true", "42, 6, 40, false", "42, 5, 9999, false", "43, 6, 9999, false"})
+    void aNewerArchiveReplacesALogOnlyIfItContainsThatLog(long archivedCluster, long tenure, long tenureEnd, boolean isReady) {
+        answerEmpty();
+        MemberSite own = new MemberSite("1", "/data", null, "/kept", "intact",
+                new LogEnd(CLUSTER, 50, 2, Set.of(7L), new MemberSite.AppliedPast(50, Map.of(tenure, tenureEnd))));
+        states.put("http://a", new PeerState(Phase.RUNNING, CLUSTER, MEMBERS, null, 0).withSite(own));
+        ArchiveFinding archive = new ArchiveFinding.Present("/backup", archivedCluster, Set.of(7L),
+                new ArchiveFinding.RestorableEnd(100, 3, 90, 0, List.of(), 7, Map.of(6L, 60L, 7L, 100L)), List.of(), Set.of(7L));
+        RecoveryAdvice advice = new DisasterRules(new RestoreScript(LAUNCH, Seat.of(LAUNCH, own, states)), true, "/backup", archive)
+                .advice();
+        assertThat(commands(advice)).hasSize(isReady ? 3 : 0);
+    }
+
+    /// The archive has the revisions 12 to 31, and the newest log ends at entry 20.
+    @ParameterizedTest
+    @CsvSource({"20, 11, t, true", "20, 12, t, false", "19, 11, t, false", "20, 11, parent, false"})
+    void aRollbackIsUndoneUnaskedOnlyIfNoKeyHasChangedSince(long applied, long revision, String written, boolean isReady) {
+        PeerState own = running("1", applied, 4);
+        states.putAll(Map.of("http://a", own, "http://b", running("2", 20, 4)));
+        RecoveryAdvice advice = new DisasterRules(new RestoreScript(LAUNCH, Seat.of(LAUNCH, own.site(), states)), true, "/backup", ARCHIVE)
+                .advice(List.of(new LostRevisions("t", 12, 31, List.of("--timeline", "t"))),
+                        new DisasterRules.AdvisingStore(applied, revision, Set.of(written)));
+        assertThat(commands(advice)).hasSize(isReady ? 3 : 0).allMatch(command -> command.endsWith(" --set-aside"));
+        assertThat(advice.script().getFirst().contains("lose this cluster's writes from revision 12 on")).isEqualTo(!isReady);
     }
 
     @Test

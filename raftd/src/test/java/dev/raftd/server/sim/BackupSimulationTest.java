@@ -15,7 +15,8 @@ class BackupSimulationTest {
         SeedRun.Summary summary = new SeedRun(1, SEEDS, BackupSimulation::run, () -> true, _ -> {}).run(2);
         assertThat(summary.violations()).extracting(result -> "seed " + result.seed() + ": " + result.violation()).isEmpty();
         assertThat(summary.coverage()).containsKeys("timeline: restore", "timeline: rollback", "alarm after a rollback", "listed: gap",
-                "not OK: gap", "not OK: backup fails", "target accepted",
+                "not OK: gap", "not OK: backup fails", "target accepted", "second cluster stays out", "archive taken over",
+                "returned after a second cluster",
                 "deleted: snap", "deleted: chunk", "revert served", "revert refused", "start: JOIN", "target: DOWN", "target: STALLS",
                 "target: FULL", "target: LOSES_ANSWERS");
     }
