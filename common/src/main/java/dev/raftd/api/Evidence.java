@@ -103,9 +103,18 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param rejections        the last append that each member rejected
     /// @param lags              members that are missing entries
     /// @param writes            recent write load; null if the member runs an older version
+    /// @param unusedId          the smallest id that a new member can get; 0 if the member runs 0.5.0 or earlier
     public record LeaderEvidence(@JsonUnwrapped UncommittedData uncommitted, int inflightsMax, long pendingChange, long firstIndexOfTerm,
             int readsUnconfirmed, int readsEarly, long transferMillis, List<Rejection> rejections, List<Lag> lags,
-            @Nullable RecentWrites writes) implements Leading {}
+            @Nullable RecentWrites writes, long unusedId) implements Leading {
+        /// Evidence without an unused id.
+        public LeaderEvidence(UncommittedData uncommitted, int inflightsMax, long pendingChange, long firstIndexOfTerm,
+                int readsUnconfirmed, int readsEarly, long transferMillis, List<Rejection> rejections, List<Lag> lags,
+                @Nullable RecentWrites writes) {
+            this(uncommitted, inflightsMax, pendingChange, firstIndexOfTerm, readsUnconfirmed, readsEarly, transferMillis, rejections, lags,
+                    writes, 0);
+        }
+    }
 
     /// A leader's write load, averaged over the last five seconds.
     ///

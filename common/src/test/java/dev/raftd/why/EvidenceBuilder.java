@@ -2,6 +2,7 @@ package dev.raftd.why;
 
 import dev.raftd.api.Alarm;
 import dev.raftd.api.BackupStatus;
+import dev.raftd.api.Evidence;
 import dev.raftd.api.Evidence.Cpu;
 import dev.raftd.api.Evidence.Election;
 import dev.raftd.api.Evidence.EntryPlace;
@@ -15,9 +16,9 @@ import dev.raftd.api.Evidence.UncommittedData;
 import dev.raftd.api.Evidence.WaitingReads;
 import dev.raftd.api.Evidence.WaitingRequests;
 import dev.raftd.api.Evidence.Writer;
-import dev.raftd.api.Evidence;
 import dev.raftd.api.FollowStatus;
 import dev.raftd.api.Member;
+import dev.raftd.api.StatusResponse;
 import dev.raftd.api.StatusResponse.ActivityStatus;
 import dev.raftd.api.StatusResponse.ConfigStatus;
 import dev.raftd.api.StatusResponse.DiskStatus;
@@ -36,10 +37,10 @@ import dev.raftd.api.StatusResponse.StoreSize;
 import dev.raftd.api.StatusResponse.StoreStatus;
 import dev.raftd.api.StatusResponse.Totals;
 import dev.raftd.api.StatusResponse.WatchStatus;
-import dev.raftd.api.StatusResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -55,6 +56,9 @@ final class EvidenceBuilder {
     String notServingReason;
     FollowStatus follow;
     BackupStatus backup;
+    long quotaBytes = 100 << 20;
+    long unusedId;
+    UnaryOperator<Member> eachMember = UnaryOperator.identity();
     boolean loopAnswers = true;
     long lead = 1;
     long term = 5;
@@ -152,13 +156,13 @@ final class EvidenceBuilder {
         List<Member> members = Stream.concat(
                 LongStream.rangeClosed(1, 3).mapToObj(
                         m -> new Member(m, peerUrl + m, m == neverStarted ? null : "http://client" + m + clientPort, false, m == lead)),
-                learners.stream().filter(m -> m > 3).map(m -> new Member(m, peerUrl + m, null, true, false))).toList();
+                learners.stream().filter(m -> m > 3).map(m -> new Member(m, peerUrl + m, null, true, false))).map(eachMember).toList();
         return new Evidence(id, clusterId, tickMillis, 10, notServingReason, role, term, lead, leaderChanges, starts, members,
                 loopAnswers ? status(role) : null,
                 loopAnswers ? new Election(0, 1_500, lead != 0, true, false, lastTerm, List.of(), refusals) : null,
                 loopAnswers && leads()
                         ? new LeaderEvidence(new UncommittedData(0, 1 << 20, limitHitAgoMillis), 256, 0, firstIndexOfTerm, 0, 0, -1,
-                                List.of(), lags, writes)
+                                List.of(), lags, writes, unusedId)
                         : null,
                 loopAnswers ? waiting : null, entry, loop, cpu, diskWriter(), heard, List.copyOf(links.values()), null, valueReads);
     }
@@ -177,7 +181,7 @@ final class EvidenceBuilder {
                         "data"),
                 new RaftState(role, term, vote == 0 ? lead : vote, lead, 0), log,
                 new ConfigStatus(List.of(1L, 2L, 3L), votersOutgoing, learners, List.of(), false), peers,
-                new StoreStatus(1, 1, applied, "00", 0, 1, new StoreSize(3 << 20, 100 << 20, 5, 3),
+                new StoreStatus(1, 1, applied, "00", 0, 1, new StoreSize(3 << 20, quotaBytes, 5, 3),
                         new WatchStatus(2, 0, 0, "", 0)),
                 new DiskStatus(writer.full(), 0, 0, new ScrubStatus(0, new ScrubPass(0, 0), 0, 0, 0)), alarms,
                 1,

@@ -45,6 +45,6 @@ final class MembersAddCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        return options.run(invocation, MembershipChange.add(new MemberAddRequest(member.id(), member.peerUrl(), learner)));
+        return options.run(invocation, MembershipChange.add(new MemberAddRequest(member.id(), member.peerUrl(), learner)), member);
     }
 }

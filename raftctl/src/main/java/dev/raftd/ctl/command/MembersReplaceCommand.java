@@ -34,6 +34,6 @@ final class MembersReplaceCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandException, RequestException {
         return options.run(invocation,
-                MembershipChange.replace(old.resolve(invocation), new MemberReplaceRequest(member.id(), member.peerUrl())));
+                MembershipChange.replace(old.resolve(invocation), new MemberReplaceRequest(member.id(), member.peerUrl())), member);
     }
 }

@@ -1,13 +1,16 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.api.ChangePreview.ConfigStage;
 import dev.raftd.api.ChangePreview;
+import dev.raftd.api.ChangePreview.ConfigStage;
+import dev.raftd.api.MembersResponse;
 import dev.raftd.ctl.client.MembershipChange;
 import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.command.MembersAddCommand.NewMember;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.view.ChangeView;
 import dev.raftd.ctl.view.MembersView;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// Options shared by all commands that change the membership.
@@ -24,15 +27,41 @@ final class MembershipChangeOptions {
     private boolean yes;
 
     int run(Invocation invocation, MembershipChange change) throws CommandException, RequestException {
+        return run(invocation, change, null);
+    }
+
+    /// @param added the member that the operator must start afterwards; null for none
+    int run(Invocation invocation, MembershipChange change, @Nullable NewMember added) throws CommandException, RequestException {
         if (dryRun) {
-            ChangePreview preview = invocation.cluster().preview(change);
-            invocation.showNamed(preview, ChangeView::print);
-            return preview.refusal() == null || preview.forceable() && force ? ExitCode.OK : ExitCode.REFUSED;
+            ChangePreview p = invocation.cluster().preview(change);
+            boolean isAccepted = p.refusal() == null || p.forceable() && force;
+            show(invocation, isAccepted ? added : null, p.note(), note -> invocation
+                    .showNamed(new ChangePreview(p.change(), p.stages(), p.refusal(), p.forceable(), p.risk(), note), ChangeView::print));
+            return isAccepted ? ExitCode.OK : ExitCode.REFUSED;
         }
         if (force) {
             confirmForcedChange(invocation, change);
         }
-        return invocation.showNamed(invocation.cluster().change(change, force), MembersView::changed);
+        MembersResponse members = invocation.cluster().change(change, force);
+        show(invocation, added, members.note(), note -> invocation.showNamed(members.withNote(note), MembersView::changed));
+        return ExitCode.OK;
+    }
+
+    private interface Result {
+        void show(@Nullable String note) throws CommandException;
+    }
+
+    private void show(Invocation invocation, @Nullable NewMember added, @Nullable String note, Result result)
+            throws CommandException {
+        if (added == null) {
+            result.show(note);
+            return;
+        }
+        StartAdvice advice = StartAdvice.of(invocation, added);
+        result.show(advice.note(note));
+        if (!dryRun || advice.command() != null) {
+            advice.printRest();
+        }
     }
 
     /// Asks for confirmation if the cluster can survive a failure now but could not after the change.

@@ -58,7 +58,7 @@ class MembersCommandsTest {
                 a note
                 """, ""));
         assertThat(String.valueOf(member.requests().getFirst().getBody().utf8())).isEqualTo("{\"id\":4,\"peerUrl\":\"http://h:1\"}");
-        assertThat(requests()).containsExactly("POST /v1/members/1/replace?dryRun=true");
+        assertThat(requests()).containsExactly("POST /v1/members/1/replace?dryRun=true", "GET /v1/why?index=0");
     }
 
     @Test
@@ -136,6 +136,29 @@ class MembersCommandsTest {
     void addPrintsTheNextStep() {
         member.on("POST /v1/members", Samples.members(Samples.member(1, null, true)).withNote("the member is not running yet"));
         assertThat(run("members", "add", "4=http://h:1").out()).endsWith("\nthe member is not running yet\n");
+    }
+
+    @Test
+    void theStartCommandGetsTheClusterSettingsButAScriptKeepsItsLine() {
+        Member leader = Samples.member(1, "http://127.0.0.1:2379", true);
+        String note = "the member is not running yet; start it with: raftd start --id 4";
+        member.on("POST /v1/members/2/replace", Samples.members(leader).withNote(note));
+        member.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 1, 9, 9), leader));
+        String complete = "raftd start --id 4 --join http://127.0.0.1:2381 --listen-peer https://h:2 --listen-client http://h:1";
+
+        Run piped = run("members", "replace", "2", "4=https://h:2");
+        assertThat(piped.out()).endsWith("\n" + note + "\n");
+        assertThat(piped.err()).contains("--data-dir", "--peer-cert-file", complete);
+        Run shown = Ctl.at(member.url()).onTerminal().run("members", "replace", "2", "4=https://h:2");
+        assertThat(shown.out()).containsOnlyOnce("raftd start").contains("start it with: " + complete, "--data-dir", "--peer-cert-file");
+    }
+
+    @Test
+    void withoutEvidenceAnAdditionSucceedsAndNamesAllSettings() {
+        member.on("POST /v1/members", Samples.members(Samples.member(1, null, true)));
+        Run run = run("members", "add", "4=http://h:2");
+        assertThat(run.status()).isZero();
+        assertThat(run.err()).contains("--data-dir", "--backup-to", "TLS");
     }
 
     @Test

@@ -86,7 +86,8 @@ final class DiagnosticsReporter {
         }
         LogReader.LogRange range = log.range(raft, lowestMatch(status) + 1, 0, LAG_ENTRIES_MAX);
         return () -> evidence(observed,
-                new LoopEvidence(status, election, leading(diagnostics, diagnostics.leading(), lags(status, range)), waiting, entry));
+                new LoopEvidence(status, election, leading(diagnostics, diagnostics.leading(), lags(status, range), observed), waiting,
+                        entry));
     }
 
     /// The evidence for [LocalDiagnosis], or null if this member follows a leader. Omits the sizes of missing entries, which would require
@@ -101,7 +102,7 @@ final class DiagnosticsReporter {
     Evidence evidenceWithoutLags(RawNode raft, Observation observed, StatusResponse status, WaitingRequests waiting) {
         Diagnostics diagnostics = raft.diagnostics();
         Election election = election(diagnostics, raft.term(status.log().lastIndex()));
-        LeaderEvidence leading = diagnostics.leading() == null ? null : leading(diagnostics, diagnostics.leading(), List.of());
+        LeaderEvidence leading = diagnostics.leading() == null ? null : leading(diagnostics, diagnostics.leading(), List.of(), observed);
         return evidence(observed, new LoopEvidence(status, election, leading, waiting, null));
     }
 
@@ -153,13 +154,13 @@ final class DiagnosticsReporter {
                 d.changeUnapplied(), lastTerm, votes, refusals);
     }
 
-    private LeaderEvidence leading(Diagnostics d, Diagnostics.LeaderDiagnostics l, List<Lag> lags) {
+    private LeaderEvidence leading(Diagnostics d, Diagnostics.LeaderDiagnostics l, List<Lag> lags, Observation observed) {
         List<Rejection> rejections = l.rejections().stream().map(r -> new Rejection(r.peer(), r.index(), r.hint(), millisAgo(d, r.tick())))
                 .toList();
         return new LeaderEvidence(new UncommittedData(l.uncommittedBytes(), settings.uncommittedBytesMax(), millisAgo(d, l.limitHitTick())),
                 settings.inflightsMax(),
                 l.pendingConfIndex(), l.firstIndexOfTerm(), l.readsUnconfirmed(), l.readsEarly(), millisAgo(d, l.transferTick()),
-                rejections, lags, writeRates.recent());
+                rejections, lags, writeRates.recent(), observed.view().unusedId());
     }
 
     private long millisAgo(Diagnostics diagnostics, long tick) {

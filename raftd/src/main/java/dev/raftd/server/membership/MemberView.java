@@ -52,6 +52,15 @@ public record MemberView(StoreState store, Supplier<StoreView> reader, ConfState
         return isVoter(id) || isLearner(id);
     }
 
+    /// The smallest id that a new member can get.
+    public long unusedId() {
+        long id = 1;
+        while (isMember(id) || store.wasRemoved(id)) {
+            id++;
+        }
+        return id;
+    }
+
     public ServingRole servingRole(long self) {
         if (isVoter(self)) {
             return ServingRole.FULL;
