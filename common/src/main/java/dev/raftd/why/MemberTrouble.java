@@ -78,8 +78,8 @@ final class MemberTrouble {
             return Optional.of(new Cause(CauseCode.PEER_PORT_SILENT, id,
                     MemberIds.member(id) + " does not answer at its peer URL " + link.url()
                             + "; the other members use that port for clients",
-                    "if that is its client URL, remove the member ('raftctl members remove') and add it with its peer URL; "
-                            + "otherwise start the member if it is not running",
+                    "if that is its client URL, remove the member ('raftctl members remove " + MemberIds.text(id)
+                            + "') and add it with its peer URL; otherwise start the member if it is not running",
                     List.of(links.line(observer, id)), 0));
         }
         return state.member(id) == null ? absent(id, observer, link) : Optional.empty();
@@ -255,7 +255,8 @@ final class MemberTrouble {
         }
         String check = timesOut ? "check that its machine is up and that no firewall blocks its peer port; " : "";
         return new Cause(CauseCode.UNREACHABLE, silent.id(), "no member has heard from " + name + " yet",
-                check + "start the member if it is not running, or remove it: 'raftctl members remove'", lines, 0);
+                check + "start the member if it is not running, or remove it: 'raftctl members remove " + MemberIds.text(silent.id()) + "'",
+                lines, 0);
     }
 
     /// The shortage of file descriptors, CPU or memory that a silent member reported to the others, or that its messages reveal. Such a

@@ -38,7 +38,7 @@ public final class Why {
             return WaitingMembers.alone(survey.silent());
         }
         ClusterState state = new ClusterState(survey);
-        return new Headline(state).addTo(withAllCauses(state, survey, question));
+        return new Headline(state).addTo(MembershipSteps.applyTo(withAllCauses(state, survey, question), state));
     }
 
     private static Diagnosis withAllCauses(ClusterState state, ClusterEvidence survey, WhyQuestion question) {
