@@ -2,6 +2,8 @@ package dev.raftd.why;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.raftd.api.Evidence;
+import dev.raftd.api.StatusResponse;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,21 @@ public record ClusterEvidence(List<Evidence> evidence, List<SilentMember> silent
 
     public ClusterEvidence(List<Evidence> evidence, List<SilentMember> silent) {
         this(evidence, silent, List.of());
+    }
+
+    /// Whether the members that answered have only the state with which their cluster was founded or restored. Such a cluster has no
+    /// writes to lose.
+    public boolean hasNeverHadLeader() {
+        return hasNeverHadLeader(evidence);
+    }
+
+    /// A client URL is stored only through a leader, but entries that are not applied yet may contain one.
+    static boolean hasNeverHadLeader(Collection<Evidence> members) {
+        return !members.isEmpty() && members.stream().allMatch(e -> {
+            StatusResponse status = e.status();
+            boolean hasAppliedAll = status != null && status.log().applied() > 0 && status.log().applied() == status.log().lastIndex();
+            return hasAppliedAll && e.lead() == 0 && e.members().stream().allMatch(member -> member.clientUrl() == null);
+        });
     }
 
     /// A member of another cluster.

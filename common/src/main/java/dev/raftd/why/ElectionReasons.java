@@ -21,7 +21,7 @@ final class ElectionReasons {
     /// These causes mean that a voter was started with the wrong options or without its data.
     /// They explain a lost quorum, so they are listed before it.
     private static final Set<CauseCode> SETUP_ERRORS = Set.of(CauseCode.PEERS_DIFFER, CauseCode.WRONG_CLUSTER, CauseCode.HANDSHAKE_REFUSED,
-            CauseCode.LOST_DATA);
+            CauseCode.LOST_DATA, CauseCode.REPAIR_WAITING);
     /// A silent member with one of these causes does not need to be started.
     private static final Set<CauseCode> SIGNS_OF_LIFE = Set.of(CauseCode.PEER_PORT_SILENT, CauseCode.SLOW_NETWORK, CauseCode.CPU_STARVED,
             CauseCode.MEMORY_SHORT, CauseCode.BEHIND, CauseCode.DESCRIPTORS_SHORT, CauseCode.LARGE_PACKETS_LOST);

@@ -40,9 +40,16 @@ final class MemberTrouble {
     /// Too few voters participate. Only failed connections prove that the others are down.
     Cause noMajorityCause(Majority half, LongPredicate isRunning, List<String> evidence) {
         String arithmetic = half.arithmetic(isRunning);
+        if (ClusterEvidence.hasNeverHadLeader(state.members())) {
+            return new Cause(CauseCode.QUORUM_LOST, 0, "the cluster is new, and waits for a majority of its members: " + arithmetic,
+                    "start " + MemberIds.members(half.voters().stream().filter(id -> !isRunning.test(id)).toList())
+                            + " with the same list of members and token, or after the same restore; "
+                            + "for a member that was started already, follow its cause below",
+                    evidence, 0);
+        }
         if (!half.isReached(id -> isRunning.test(id) || !isDown(id))) {
             // a firewall on this machine that rejects connections looks the same
-            boolean isUnconfirmed = state.members().size() == 1 && half.voters().stream().allMatch(id -> state.exit(id).isEmpty());
+            boolean isUnconfirmed = state.members().size() == 1 && half.voters().stream().noneMatch(this::hasGivenReason);
             return new Cause(CauseCode.QUORUM_LOST, 0,
                     "too few voters " + (isUnconfirmed ? "seem to be" : "are") + " running: " + arithmetic,
                     (isUnconfirmed ? "only one member answered, so confirm this on the other machines; then " : "")
@@ -58,7 +65,31 @@ final class MemberTrouble {
     }
 
     private boolean isDown(long id) {
-        return state.isDown(id) || state.member(id) == null && state.exit(id).isPresent();
+        return state.isDown(id) || state.member(id) == null && hasGivenReason(id);
+    }
+
+    private boolean hasGivenReason(long id) {
+        return state.exit(id).isPresent() || WaitingMembers.causeOf(state.silent(id)).isPresent();
+    }
+
+    /// Why a member waits or has failed, in its own words.
+    private Optional<Cause> ownReason(long id, @Nullable Evidence observer, @Nullable Link link) {
+        SilentMember silent = state.silent(id);
+        if (silent == null || state.member(id) != null) {
+            return Optional.empty();
+        }
+        // a process that accepts connections is newer than the exit
+        boolean isGone = silent.how() != SilentMember.FailureKind.NO_ANSWER && LinkTrouble.isDown(link)
+                && !LinkTrouble.acceptsWithoutResponse(link);
+        List<String> lines = lines(silent, observer);
+        return WaitingMembers.causeOf(silent).or(() -> state.exit(id).filter(exit -> isGone && exit.status() != 0)
+                .map(exit -> new DescriptorTrouble(state).beforeExit(silent, link, lines).orElseGet(() -> exitCause(id, exit, lines))));
+    }
+
+    private List<String> lines(SilentMember silent, @Nullable Evidence observer) {
+        long id = silent.id();
+        return List.of(requestLine(id).orElse("no request was sent: " + silent.detail()),
+                observer == null ? "no member that answered has heard from " + MemberIds.member(id) : links.line(observer, id));
     }
 
     /// A problem that other members observe: wrong cluster, rejected connections, a process that exited, or no response.
@@ -73,6 +104,10 @@ final class MemberTrouble {
         Cause refused = observer == null || link == null ? null : links.refused(link, observer);
         if (refused != null) {
             return Optional.of(refused.code() == CauseCode.WRONG_CLUSTER ? ifAdded(refused, observer, null) : refused);
+        }
+        Optional<Cause> own = ownReason(id, observer, link);
+        if (own.isPresent()) {
+            return own;
         }
         if (observer != null && link != null && LinkTrouble.isDown(link) && wasAddedWithClientPort(observer, link)) {
             return Optional.of(new Cause(CauseCode.PEER_PORT_SILENT, id,
@@ -184,8 +219,7 @@ final class MemberTrouble {
         if (silent == null || observer != null && isRunning(observer, id)) {
             return Optional.empty(); // only raftctl cannot reach it
         }
-        List<String> lines = List.of(requestLine(id).orElse("no request was sent: " + silent.detail()),
-                observer == null ? "no member that answered has heard from " + MemberIds.member(id) : links.line(observer, id));
+        List<String> lines = lines(silent, observer);
         return new DescriptorTrouble(state).beforeExit(silent, link, lines).or(() -> state.exit(id).map(exit -> exitCause(id, exit, lines)))
                 .or(() -> links.heavyLoss(silent))
                 .or(() -> observer == null ? Optional.empty() : links.sendsOnly(observer, id, lines))
@@ -238,7 +272,7 @@ final class MemberTrouble {
     }
 
     /// A machine refuses connections to a member that is not running. If they time out, the machine is down or a firewall drops them.
-    private static Cause newMember(SilentMember silent, @Nullable Link link, List<String> lines) {
+    private Cause newMember(SilentMember silent, @Nullable Link link, List<String> lines) {
         String name = MemberIds.member(silent.id());
         boolean timesOut = link != null && link.cause().equals("no_answer");
         boolean isMachineUp = silent.how() == SilentMember.FailureKind.REFUSED || silent.how() == SilentMember.FailureKind.NO_ANSWER;
@@ -254,9 +288,11 @@ final class MemberTrouble {
                     "if it has just started, check again in a few seconds; otherwise " + CauseCode.PEER_PORT_SILENT.next(), lines, 0);
         }
         String check = timesOut ? "check that its machine is up and that no firewall blocks its peer port; " : "";
+        String otherwise = ClusterEvidence.hasNeverHadLeader(state.members())
+                ? "; if it is, check its peer URL and the network"
+                : ", or remove it: 'raftctl members remove " + MemberIds.text(silent.id()) + "'";
         return new Cause(CauseCode.UNREACHABLE, silent.id(), "no member has heard from " + name + " yet",
-                check + "start the member if it is not running, or remove it: 'raftctl members remove " + MemberIds.text(silent.id()) + "'",
-                lines, 0);
+                check + "start the member if it is not running" + otherwise, lines, 0);
     }
 
     /// The shortage of file descriptors, CPU or memory that a silent member reported to the others, or that its messages reveal. Such a

@@ -33,7 +33,8 @@ public final class Why {
     private Why() {}
 
     /// @throws IllegalArgumentException if no member answered
-    public static Diagnosis diagnose(ClusterEvidence survey, WhyQuestion question) {
+    public static Diagnosis diagnose(ClusterEvidence answers, WhyQuestion question) {
+        ClusterEvidence survey = WaitingMembers.withReasonsFromPeers(answers);
         if (survey.evidence().isEmpty()) {
             return WaitingMembers.alone(survey.silent());
         }

@@ -90,14 +90,21 @@ final class ClusterSurvey {
         return evidence();
     }
 
-    /// Like [#collect], but a member that waits to repair itself is enough. The evidence is then empty.
+    /// Like [#collect], but also has the waiting members that the cluster does not know. One of them is enough; the evidence is then empty.
     ClusterEvidence collectOrWaiting() throws CommandException {
         askAll();
         if (evidenceById().isEmpty() && asked.stream().anyMatch(endpoint -> waitingProblem(endpoint) != null)) {
             return new ClusterEvidence(List.of(), asked.stream().filter(attempts::containsKey)
                     .map(endpoint -> silentMember(0, endpoint, Objects.requireNonNull(attempts.get(endpoint)))).toList());
         }
-        return evidence();
+        ClusterEvidence survey = evidence();
+        List<SilentMember> silent = new ArrayList<>(survey.silent());
+        for (Endpoint endpoint : asked) {
+            if (waitingProblem(endpoint) != null && silent.stream().noneMatch(member -> endpoint.url().equals(member.url()))) {
+                silent.add(silentMember(0, endpoint, Objects.requireNonNull(attempts.get(endpoint))));
+            }
+        }
+        return new ClusterEvidence(survey.evidence(), silent, survey.foreignMembers());
     }
 
     /// The endpoints of the members that answered, followed by those of the members that wait.

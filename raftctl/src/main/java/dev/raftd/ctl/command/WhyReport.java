@@ -67,7 +67,8 @@ record WhyReport(@JsonUnwrapped Diagnosis diagnosis, @JsonInclude(JsonInclude.In
         if (codes.contains(CauseCode.IMPORTING)) {
             return false;
         }
-        boolean lacksQuorum = codes.contains(CauseCode.QUORUM_LOST) || codes.contains(CauseCode.ISOLATED);
+        boolean lacksQuorum = (codes.contains(CauseCode.QUORUM_LOST) || codes.contains(CauseCode.ISOLATED))
+                && !evidence.hasNeverHadLeader();
         return evidence.evidence().isEmpty() || codes.contains(CauseCode.MAJORITY_LOST)
                 || (lacksQuorum && (!backups.isEmpty() || codes.contains(CauseCode.LOST_DATA) || hasDamage(evidence)));
     }

@@ -35,7 +35,8 @@ public final class WhyView {
         printVoters(diagnosis, out);
         printOtherCauses(diagnosis, out);
         for (SilentMember silent : diagnosis.silent()) {
-            out.line(Style.FAINT, Printable.line(MemberIds.member(silent.id()) + " did not answer: " + silent.detail()));
+            String name = silent.id() == 0 ? silent.url() : MemberIds.member(silent.id());
+            out.line(Style.FAINT, Printable.line(name + " did not answer: " + silent.detail()));
         }
     }
 

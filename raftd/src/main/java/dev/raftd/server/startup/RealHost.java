@@ -1,5 +1,6 @@
 package dev.raftd.server.startup;
 
+import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.incarnation.Occupant;
@@ -31,9 +32,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -50,6 +53,7 @@ public final class RealHost implements StartHost {
     private static final int JOIN_TIMEOUT_MILLIS = 3_000;
     /// Also covers slow name servers.
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration ID_TIMEOUT = Duration.ofSeconds(3);
 
     public final MemberConfig config;
     public final MemberTls tls;
@@ -242,7 +246,26 @@ public final class RealHost implements StartHost {
                 return;
             }
         }
-        exitOf(cluster).reportStartFailure(cause);
+        exitOf(cluster, knownId(cluster)).reportStartFailure(cause);
+    }
+
+    /// The others ignore the notice of an unknown id. A member that was added or repaired has another id than its settings give.
+    private long knownId(ClusterConfig cluster) {
+        String ownUrl = Objects.requireNonNullElse(cluster.ownUrl(), settings().listenUrl());
+        try {
+            List<Member> members = FanOut
+                    .ask(noticeUrls(cluster), ID_TIMEOUT, url -> ClusterClient.members(dialer, url, CONNECT_MILLIS, JOIN_TIMEOUT_MILLIS))
+                    .stream().flatMap(answer -> Stream.ofNullable(answer.value())).flatMap(list -> list.members().stream()).toList();
+            return Stream.concat(members.stream().filter(member -> member.id() == cluster.id()),
+                    members.stream().filter(member -> member.peerUrl().equals(ownUrl))).mapToLong(Member::id).findFirst().orElse(cluster.id());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return cluster.id();
+        }
+    }
+
+    private List<String> noticeUrls(ClusterConfig cluster) {
+        return Stream.of(cluster.otherPeerUrls(), cluster.otherListedUrls(), witnesses).flatMap(Collection::stream).distinct().toList();
     }
 
     private static boolean isPortInUse(Exception failure) {
@@ -250,7 +273,10 @@ public final class RealHost implements StartHost {
     }
 
     public ProcessExit exitOf(ClusterConfig cluster) {
-        return new ProcessExit(cluster.id(), dir, config.process().removedStatus(),
-                Stream.concat(cluster.otherPeerUrls().stream(), witnesses.stream()).distinct().toList(), dialer);
+        return exitOf(cluster, cluster.id());
+    }
+
+    private ProcessExit exitOf(ClusterConfig cluster, long id) {
+        return new ProcessExit(id, dir, config.process().removedStatus(), noticeUrls(cluster), dialer);
     }
 }

@@ -70,7 +70,7 @@ final class WaitingMember {
         }
         PeerState state = stateOf(repair);
         boolean needsOperator = waitsForArchive || (wait.isMajorityLost() && repair.needsArchive(round.peers()));
-        serve(state, code, detail,
+        serve(state, code, detail + silent,
                 needsOperator ? advisor().advice(advisor().script(round.plan().peerUrl(), state, round.peers()), round.archive()) : null);
         if (!detail.equals(lastReport)) {
             lastReport = detail;

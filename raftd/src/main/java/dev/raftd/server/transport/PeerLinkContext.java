@@ -43,6 +43,10 @@ record PeerLinkContext(long peer, PeerUrl url, PeerDialer dialer, TransportLimit
         if (isConfigured.getAsBoolean()) {
             PeerRejection.notifyMember(view, peer, cause);
         }
+        String waiting = WaitingPorts.reasonIn(response);
+        if (waiting != null) {
+            return waiting;
+        }
         return "HTTP status " + response.status() + (isValidCode(cause) ? " " + cause + PeerRejection.advice(cause) : "");
     }
 

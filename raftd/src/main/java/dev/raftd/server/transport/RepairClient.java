@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The requests of a member that starts with `--self-repair`, and their encoding. The methods that send block until the response arrives.
 public final class RepairClient {
-    private static final ObjectMapper JSON = ApiJson.lenient();
+    static final ObjectMapper JSON = ApiJson.lenient();
     private static final String STATE_PREFIX = PeerPaths.REPAIR + "?member=";
     private static final String REQUEST = "Raftd-Repair";
 

@@ -2,6 +2,7 @@ package dev.raftd.server.transport;
 
 import dev.raftd.api.Paths;
 import dev.raftd.api.Problem;
+import dev.raftd.api.QuotedText;
 import dev.raftd.api.RecoveryAdvice;
 import dev.raftd.server.net.BrowserCheck;
 import dev.raftd.server.net.EventLoops;
@@ -11,6 +12,7 @@ import dev.raftd.server.net.Listeners;
 import dev.raftd.server.net.ProtocolSelector;
 import dev.raftd.server.net.SecurablePort;
 import dev.raftd.server.repair.PeerState;
+import dev.raftd.why.WaitingMembers;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -21,6 +23,7 @@ import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// reject everything else with the reason for the wait. They do not speak HTTP/2, so that gRPC clients use other members. Thread-safe.
 public final class WaitingPorts implements AutoCloseable {
     private static final long CONNECTION_SECONDS = 10;
+    private static final int REASON_LENGTH_MAX = 2_000;
 
     private final EventLoopGroup loop = EventLoops.create("waiting-ports", 1);
     private final Listeners listeners = new Listeners(loop, PeerServer.refusal(PeerServer.NEEDS_TLS));
@@ -130,9 +134,12 @@ public final class WaitingPorts implements AutoCloseable {
             PeerUrl url = PeerUrl.parse(h.url());
             caller.complete(new CallingMember(h.clusterId(), h.from(), url == null ? "" : url.toString(), h.to(), h.known() != null));
         }
-        FullHttpResponse response = response(PeerRejection.UNAVAILABLE.status(), Problem.MEDIA_TYPE,
-                RepairClient.json(PeerRejection.UNAVAILABLE.problem("this member waits to found, join or repair")));
-        response.headers().set(PeerPaths.REFUSAL, PeerRejection.UNAVAILABLE.code());
+        // a peer keeps the reason in its evidence, for 'raftctl why'
+        Problem reason = h != null && !BrowserCheck.isFromBrowser(request.headers())
+                ? problem
+                : PeerRejection.UNAVAILABLE.problem("this member waits to found, join or repair");
+        FullHttpResponse response = response(reason.status(), Problem.MEDIA_TYPE, RepairClient.json(reason));
+        response.headers().set(PeerPaths.REFUSAL, reason.code());
         return response;
     }
 
@@ -147,6 +154,19 @@ public final class WaitingPorts implements AutoCloseable {
         }
         Problem current = problem;
         return response(current.status(), Problem.MEDIA_TYPE, RepairClient.json(current));
+    }
+
+    /// The reason in a waiting member's response to a handshake, as one line; null for any other response.
+    static @Nullable String reasonIn(PeerExchange.Response response) {
+        if (!WaitingMembers.isWaiting(response.header(PeerPaths.REFUSAL))) {
+            return null;
+        }
+        try {
+            String detail = RepairClient.JSON.readTree(response.body()).path("detail").asText();
+            return detail.isEmpty() ? null : QuotedText.line(detail.substring(0, Math.min(detail.length(), REASON_LENGTH_MAX)));
+        } catch (IOException e) {
+            return null;
+        }
     }
 
     private static FullHttpResponse response(int status, String mediaType, byte[] body) {
