@@ -171,6 +171,7 @@ function _complete_raftd() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log verify" ];    then _picocli_raftd_log; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover assemble" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover apply" ];    then _picocli_raftd_recover; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover bring-back" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover copies" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover delete-copy" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover inspect" ];    then _picocli_raftd_recover; return $?; fi
@@ -199,25 +200,27 @@ function _complete_raftd() {
   local cmds14=(log verify)
   local cmds15=(recover assemble)
   local cmds16=(recover apply)
-  local cmds17=(recover copies)
-  local cmds18=(recover delete-copy)
-  local cmds19=(recover inspect)
-  local cmds20=(recover move)
-  local cmds21=(recover set-aside)
-  local cmds22=(recover start-empty)
-  local cmds23=(backup export)
-  local cmds24=(backup list)
-  local cmds25=(backup verify)
+  local cmds17=(recover bring-back)
+  local cmds18=(recover copies)
+  local cmds19=(recover delete-copy)
+  local cmds20=(recover inspect)
+  local cmds21=(recover move)
+  local cmds22=(recover set-aside)
+  local cmds23=(recover start-empty)
+  local cmds24=(backup export)
+  local cmds25=(backup list)
+  local cmds26=(backup verify)
 
-  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_raftd_backup_verify; return $?; fi
-  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftd_backup_list; return $?; fi
-  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftd_backup_export; return $?; fi
-  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftd_recover_startempty; return $?; fi
-  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftd_recover_setaside; return $?; fi
-  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftd_recover_move; return $?; fi
-  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftd_recover_inspect; return $?; fi
-  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftd_recover_deletecopy; return $?; fi
-  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftd_recover_copies; return $?; fi
+  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_raftd_backup_verify; return $?; fi
+  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_raftd_backup_list; return $?; fi
+  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftd_backup_export; return $?; fi
+  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftd_recover_startempty; return $?; fi
+  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftd_recover_setaside; return $?; fi
+  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftd_recover_move; return $?; fi
+  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftd_recover_inspect; return $?; fi
+  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftd_recover_deletecopy; return $?; fi
+  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftd_recover_copies; return $?; fi
+  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftd_recover_bringback; return $?; fi
   if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftd_recover_apply; return $?; fi
   if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftd_recover_assemble; return $?; fi
   if CompWordsContainsArray "${cmds14[@]}"; then _picocli_raftd_log_verify; return $?; fi
@@ -1037,7 +1040,7 @@ function _picocli_raftd_recover() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="assemble apply copies delete-copy inspect move set-aside start-empty"
+  local commands="assemble apply bring-back copies delete-copy inspect move set-aside start-empty"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -2231,6 +2234,24 @@ function _picocli_raftd_recover_apply() {
       return
       ;;
   esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `bring-back` subcommand.
+function _picocli_raftd_recover_bringback() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+
+  local commands=""
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts=""
 
   if [[ "${curr_word}" == -* ]]; then
     COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )

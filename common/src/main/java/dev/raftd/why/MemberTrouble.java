@@ -41,8 +41,12 @@ final class MemberTrouble {
     Cause noMajorityCause(Majority half, LongPredicate isRunning, List<String> evidence) {
         String arithmetic = half.arithmetic(isRunning);
         if (ClusterEvidence.hasNeverHadLeader(state.members())) {
+            // the id of a named member says nothing to an operator, and its name is not stored yet
+            List<String> missing = state.members().stream().flatMap(e -> e.members().stream())
+                    .filter(member -> half.voters().contains(member.id()) && !isRunning.test(member.id())).map(Member::peerUrl).distinct()
+                    .sorted().toList();
             return new Cause(CauseCode.QUORUM_LOST, 0, "the cluster is new, and waits for a majority of its members: " + arithmetic,
-                    "start " + MemberIds.members(half.voters().stream().filter(id -> !isRunning.test(id)).toList())
+                    "start the other members (" + String.join(", ", missing) + ")"
                             + " with the same list of members and token, or after the same restore; "
                             + "for a member that was started already, follow its cause below",
                     evidence, 0);

@@ -30,7 +30,7 @@ class StartingMembersTest extends ThreeMembers {
     void theFirstMemberOfANewClusterIsToldToStartTheOthers(String linkCause) {
         one.isNew = true;
         Diagnosis diagnosis = alone(linkCause, "");
-        assertThat(diagnosis.first().next()).startsWith("start members 2");
+        assertThat(diagnosis.first().next()).startsWith("start the other members (http://peer2, http://peer3)");
         assertThat(diagnosis.causes()).extracting(Cause::next).noneMatch(next -> next.matches(".*(change nothing|members remove).*"));
     }
 

@@ -12,6 +12,7 @@ import dev.raftd.server.replica.AddressKeeper;
 import dev.raftd.server.replica.FatalHandler;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.settings.ClusterConfig;
+import dev.raftd.server.settings.DerivedIds;
 import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.statecheck.HashRequest;
 import dev.raftd.server.statecheck.HashResponse;
@@ -31,6 +32,11 @@ record PeerView(MemberConfig config, Replica replica, FatalHandler exit, Supplie
     @Override
     public @Nullable MemberSite site() {
         return currentSite.get();
+    }
+
+    @Override
+    public long tokenHash() {
+        return DerivedIds.token(config.cluster().token());
     }
 
     @Override

@@ -179,6 +179,8 @@ final class StartScene implements AutoCloseable {
                 case "unfinished" -> "touch data/unfinished";
                 case "half-forced" -> "echo cluster-old > data/unfinished";
                 case "set-aside" -> "raftd recover set-aside data";
+                case "start-empty" -> "raftd recover start-empty data";
+                case "no-note" -> "rm data/self-repair";
                 default -> throw new IllegalArgumentException(step);
             });
         }

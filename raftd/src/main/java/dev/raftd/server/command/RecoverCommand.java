@@ -25,7 +25,6 @@ import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.settings.Address;
 import dev.raftd.server.settings.MemberDefaults;
 import dev.raftd.server.settings.OptionValues;
-import dev.raftd.server.startup.SelfRepair;
 import dev.raftd.server.storage.AddressFiles;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.DataDirRewrite;
@@ -227,6 +226,31 @@ final class RecoverCommand {
         return ExitStatus.OK;
     }
 
+    @Command(name = "bring-back", mixinStandardHelpOptions = true, description = {
+            "Undoes 'raftd recover set-aside' for a stopped member that has no other data.", "Repeat it if it is interrupted."})
+    int bringBack(@Parameters(index = "0", paramLabel = "DIR", description = "Data directory of the member.") String dir,
+            @Parameters(index = "1", paramLabel = "NAME", description = "Name of the subdirectory, such as set-aside-3.") String name)
+            throws Exception {
+        Path path = existingDirectory(dir);
+        if (KeptCopies.numberOf(name) == 0 || !new CopyDirectories(path).names().contains(name)) {
+            throw new UsageException(
+                    "NAME: '" + name + "' is not a subdirectory set-aside-N of " + path + "; 'raftd recover copies' lists them");
+        }
+        Path copy = path.resolve(name);
+        try {
+            KeptCopies.bringBack(RealDisk.open(path), KeptCopies.numberOf(name));
+            // an operator may have put other files there
+            if (RealDisk.treeBytes(copy) == 0) {
+                RealDisk.deleteTree(copy);
+            }
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot bring back " + copy);
+        }
+        out().println("moved the data back to " + path + "; start the member with its former options");
+        out().flush();
+        return ExitStatus.OK;
+    }
+
     @Command(name = "move", mixinStandardHelpOptions = true, description = {
             "Confirms that a member has moved to the peer URL in its settings. The cluster then stores that URL, and keeps all writes.",
             "Run it for each member that has moved; they may be running. Never run it on a clone of a member that is still in use."})
@@ -292,15 +316,18 @@ final class RecoverCommand {
     }
 
     @Command(name = "start-empty", mixinStandardHelpOptions = true, description = {
-            "Lets a member that waits with --self-repair start an empty cluster, although an earlier cluster exists or may exist.",
-            "Run it for each member. It applies only to the process that is waiting, and does not change the archive."})
-    int startEmpty(@Parameters(paramLabel = "DIR", description = "Data directory of the waiting member.") String dir) throws Exception {
+            "Lets a member start an empty cluster, although its data was set aside, or an earlier cluster may exist.",
+            "Run it for each member. It discards an interrupted restore, and does not change the archive or data that was set aside.",
+            "With --self-repair, it applies only to the process that is waiting."})
+    int startEmpty(@Parameters(paramLabel = "DIR", description = "Data directory of the member.") String dir) throws Exception {
         Path path = existingDirectory(dir);
         if (DataDirRewrite.hasData(RealDisk.openReadOnly(path))) {
             throw RecoveryException.holdsData(path.toString());
         }
-        ReportFile.write(RealDisk.open(path), SelfRepair.OVERRIDE_FILE, List.of());
-        out().println("the member that waits on " + path + " may start an empty cluster; a restart of the member cancels this");
+        DataDirRewrite.discardUnfinished(RealDisk.open(path));
+        ReportFile.write(RealDisk.open(path), KeptCopies.PERMISSION_FILE, List.of());
+        out().println("the member on " + path
+                + " may start an empty cluster; with --self-repair, it must be waiting, and a restart cancels this");
         out().flush();
         return ExitStatus.OK;
     }

@@ -55,6 +55,11 @@ public final class LostDataException extends Exception {
                 + ", and start it with --join; a separate cluster needs another peer URL");
     }
 
+    /// The member's only data is in a subdirectory.
+    public static LostDataException setAside(String message) {
+        return new LostDataException("set_aside", message);
+    }
+
     /// The peer ports have no authentication, so another program can connect with a member's id.
     private static String impersonationAdvice(long id) {
         return "If it never had another directory, another program connected to the peer ports as " + MemberIds.member(id)

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The copies of a member's data that an operator sets aside. Their numbers follow those of self-repair, which never deletes them.
 public final class KeptCopies {
+    /// An operator creates this file in a data directory to permit an empty cluster.
+    public static final String PERMISSION_FILE = "self-repair-start-empty";
     /// The note stores the number as one digit.
     private static final int NUMBER_MAX = 9;
 
@@ -58,6 +60,7 @@ public final class KeptCopies {
                 throw new IOException("it holds too many copies; move " + files.copyPath(NUMBER_MAX) + " to another directory, or run: "
                         + deleteCommand(files.copyPath(NUMBER_MAX)));
             }
+            var _ = takePermission(root);
             Identity identity = DataDir.identityUnlessDamaged(root);
             note = new RepairNote(NoteStage.SETTING_ASIDE, identity == null ? 0 : identity.clusterId(), 0, 0, number);
             files.writeNote(note.encode());
@@ -65,6 +68,47 @@ public final class KeptCopies {
         files.moveToCopy(note.copy());
         files.writeNote(new RepairNote(NoteStage.EMPTIED, note.clusterId(), 0).encode());
         return files.copyPath(note.copy());
+    }
+
+    /// The number of the copy with this name; 0 if it is not the name of one.
+    public static int numberOf(String name) {
+        return name.matches("set-aside-[1-9]") ? name.charAt(name.length() - 1) - '0' : 0;
+    }
+
+    /// Undoes [#setAside], and discards what an interrupted restore has left. Either of the two completes an interrupted move.
+    ///
+    /// @throws StorageException LOCKED, NO_SPACE, NOT_WRITABLE, IO
+    public static void bringBack(Disk root, int number) throws IOException {
+        DataDirRewrite.lock(root).close();
+        RepairFiles files = new RepairFiles(root);
+        String text = files.readNote();
+        RepairNote note = text == null ? null : RepairNote.decode(text);
+        if (note == null || note.stage() != NoteStage.SETTING_ASIDE || note.copy() != number) {
+            if (DataDirRewrite.hasData(root)) {
+                throw new IOException("the member has other data; first move that away with 'raftd recover set-aside'");
+            }
+            if (!files.hasCopy(number)) {
+                throw new IOException("it holds no data; choose another name from 'raftd recover copies'");
+            }
+            DataDirRewrite.discardUnfinished(root);
+            files.writeNote(new RepairNote(NoteStage.SETTING_ASIDE, note == null ? 0 : note.clusterId(), 0, 0, number).encode());
+        }
+        files.moveFromCopy(number);
+        files.deleteNote();
+    }
+
+    /// Deletes [#PERMISSION_FILE] durably, and returns whether it existed.
+    public static boolean takePermission(Disk root) {
+        try {
+            boolean exists = DataDir.hasFile(root, PERMISSION_FILE);
+            if (exists) {
+                root.delete(PERMISSION_FILE);
+                root.sync();
+            }
+            return exists;
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot delete " + root.path(PERMISSION_FILE));
+        }
     }
 
     /// What the data directory holds besides the copy with this name. Changes nothing, and works while the member runs.

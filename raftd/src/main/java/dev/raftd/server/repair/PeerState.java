@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// @param acknowledgedIndex the last committed entry that the starting member has acknowledged to it; 0 unless it leads
 /// @param isRemoved whether it has applied the starting member's removal
 /// @param site      null if its release does not report it
+/// @param tokenHash identifies the token in its settings; 0 unless it runs, and its release reports that
 public record PeerState(Phase phase, long clusterId, List<Member> members, @Nullable Incarnation known, long acknowledgedIndex,
-        boolean isRemoved, @Nullable MemberSite site) {
+        boolean isRemoved, @Nullable MemberSite site, long tokenHash) {
     public enum Phase {
         /// It has no data, and has never seen a cluster.
         EMPTY,
@@ -40,8 +41,17 @@ public record PeerState(Phase phase, long clusterId, List<Member> members, @Null
         this(phase, clusterId, members, known, acknowledgedIndex, isRemoved, null);
     }
 
+    public PeerState(Phase phase, long clusterId, List<Member> members, @Nullable Incarnation known, long acknowledgedIndex,
+            boolean isRemoved, @Nullable MemberSite site) {
+        this(phase, clusterId, members, known, acknowledgedIndex, isRemoved, site, 0);
+    }
+
     public PeerState withSite(@Nullable MemberSite newSite) {
-        return new PeerState(phase, clusterId, members, known, acknowledgedIndex, isRemoved, newSite);
+        return new PeerState(phase, clusterId, members, known, acknowledgedIndex, isRemoved, newSite, tokenHash);
+    }
+
+    public PeerState withTokenHash(long hash) {
+        return new PeerState(phase, clusterId, members, known, acknowledgedIndex, isRemoved, site, hash);
     }
 
     /// The peer URL of the leader that this member knows, null for none.

@@ -30,6 +30,11 @@ public final class DerivedIds {
         return id == 0 ? 1 : id;
     }
 
+    /// Lets members compare their tokens without sending them.
+    public static long token(String token) {
+        return hash("raftd token\n" + token);
+    }
+
     private static long hash(String text) {
         long hash = ByteBuffer.wrap(Digests.sha256(text.getBytes(StandardCharsets.UTF_8))).getLong();
         return hash == 0 ? 1 : hash;

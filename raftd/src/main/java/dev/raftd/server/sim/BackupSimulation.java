@@ -18,7 +18,7 @@ import dev.raftd.server.recovery.Founders.Founder;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.SingleMemberCluster;
 import dev.raftd.server.recovery.TargetDirectory;
-import dev.raftd.server.startup.SelfRepair;
+import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.restore.ArchiveReader;
 import dev.raftd.server.restore.ArchiveRestore;
 import dev.raftd.server.restore.RestoreTarget;
@@ -381,7 +381,7 @@ public final class BackupSimulation {
         pass(SECOND);
         List<String> names = List.copyOf(backup.files.keySet());
         world.beginHistory(RepairWorld.foundedBy(world.machines.size()));
-        world.machines.forEach(machine -> machine.disk().replace(SelfRepair.OVERRIDE_FILE, new byte[0]));
+        world.machines.forEach(machine -> machine.disk().replace(KeptCopies.PERMISSION_FILE, new byte[0]));
         await("RECOVERY", world::isWhole);
         for (int i = 0; i < 5; i++) {
             pass(2 * SECOND);

@@ -22,6 +22,7 @@ import java.util.Optional;
 /// | `CONDITION_ENDS`, `HARMLESS` | a condition ends with its cause; a clean-up of files without data raises none |
 /// | `OWN_FAULT`, `OWN_REASON` | etcd's API blames no healthy member; `why` shows a member's own fault before a guess about its network |
 /// | `CRITICAL` | if no member serves, the severity is critical |
+/// | `WAITS` | an empty member with a new token waits while the old cluster runs, and while it is only silent |
 public final class LifeCycleSimulation {
     private static final int EPISODES = 3;
     private static final long FENCE = 42;
@@ -84,6 +85,15 @@ public final class LifeCycleSimulation {
         places.returnDirectories();
         scene.recover();
         places.awaitEndOfConditions();
+        if (!repairs && world.copy == null) {
+            FoundingFaults foundings = new FoundingFaults(world, scene, random);
+            foundings.abandonRestore();
+            disturb();
+            if (world.backup == null) {
+                foundings.replaceInPlace();
+                disturb();
+            }
+        }
     }
 
     private void disturb() {

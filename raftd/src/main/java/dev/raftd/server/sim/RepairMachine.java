@@ -25,6 +25,7 @@ final class RepairMachine {
     long id;
     /// The number of members in its list.
     int listed;
+    String token = RepairWorld.POLICY.token();
     boolean joins;
     boolean repairsItself = true;
     boolean forcesNewCluster;
@@ -67,6 +68,7 @@ final class RepairMachine {
     RepairMachine cloneAt(Address other) {
         RepairMachine clone = new RepairMachine(world, number, listed);
         clone.id = id;
+        clone.token = token;
         clone.joins = joins;
         clone.repairsItself = repairsItself;
         clone.disk = disk.copy();
@@ -87,7 +89,7 @@ final class RepairMachine {
         ClusterConfig cluster = new ClusterConfig(id, name, joins ? new TreeMap<>() : list,
                 list.values().stream().filter(other -> joins && !other.equals(own)).toList(), null,
                 repairsItself ? new ClusterConfig.RepairSettings(own, RepairWorld.POLICY.limit(), false) : null,
-                new MemberLaunch(false, Integer.toString(number), keys, RepairWorld.POLICY.token(), MemberLaunch.S3Access.NONE));
+                new MemberLaunch(false, Integer.toString(number), keys, token, MemberLaunch.S3Access.NONE));
         return new StartSettings(cluster, Path.of(name), url, world.copy == null ? List.of() : SimSource.URLS, forcesNewCluster);
     }
 

@@ -17,6 +17,7 @@ import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.replica.Bootstrap;
 import dev.raftd.server.settings.ClusterConfig;
+import dev.raftd.server.settings.DerivedIds;
 import dev.raftd.server.startup.ImportRules;
 import dev.raftd.server.startup.SelfRepair;
 import dev.raftd.server.startup.StartHost;
@@ -37,6 +38,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Gives the daemon's [StartRun] the volume, network and time of a [RepairMachine], for one process.
@@ -116,7 +118,7 @@ final class SimHost implements StartHost, StartHost.Attempt {
     public Map<String, PeerState> states(List<String> urls, long id) {
         return ask(urls, (other, reply) -> {
             if (other.member != null) {
-                other.member.state(id, reply);
+                other.member.state(id, state -> reply.accept(state.withTokenHash(DerivedIds.token(other.machine.token))));
             } else if (other.published != null) {
                 reply.accept(other.published);
             }
@@ -164,6 +166,12 @@ final class SimHost implements StartHost, StartHost.Attempt {
     }
 
     @Override
+    public List<String> subdirectories() {
+        return IntStream.iterate(9, number -> number > 0, number -> number - 1).mapToObj(number -> "set-aside-" + number)
+                .filter(name -> machine.disk().subdirectory(name) != null).toList();
+    }
+
+    @Override
     public Disk directory() {
         return machine.disk();
     }
@@ -192,6 +200,13 @@ final class SimHost implements StartHost, StartHost.Attempt {
         machine.trace("waits: " + wait.detail());
         waiting = wait;
         published = current.state();
+    }
+
+    @Override
+    public void publish(StartPlan.WaitToFound wait) {
+        machine.trace("waits: " + wait.detail());
+        waiting = new StartPlan.Wait(wait.detail(), false);
+        published = wait.state();
     }
 
     @Override

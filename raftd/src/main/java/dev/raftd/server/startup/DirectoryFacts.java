@@ -7,6 +7,7 @@ import dev.raftd.server.recovery.Founders.Founder;
 import dev.raftd.server.recovery.Founders;
 import dev.raftd.server.recovery.FoundersOrigin;
 import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.settings.Address;
 import dev.raftd.server.settings.ClusterConfig;
 import dev.raftd.server.storage.AddressFiles;
@@ -29,9 +30,10 @@ import org.jspecify.annotations.Nullable;
 /// @param fault     why the owner is unknown; null if it is known, or if there definitely is none
 /// @param founders  empty unless the directory was restored, and has not been started yet
 /// @param listFault why the list of members does not describe this one; checked only if the start uses that list
+/// @param formerData the latest data that was set aside; null if there is none, or if the directory has data of its own
 record DirectoryFacts(Set<Mark> marks, StartHost.Surroundings surroundings, @Nullable Identity owner, @Nullable StorageException fault,
         List<RestoredFounder> founders, FoundersOrigin origin, @Nullable UsageException listFault,
-        LastRun lastRun) implements StartFacts.Stage {
+        LastRun lastRun, @Nullable FormerData formerData) implements StartFacts.Stage {
     enum Mark {
         IDENTITY_FILE,
         DATA,
@@ -39,6 +41,8 @@ record DirectoryFacts(Set<Mark> marks, StartHost.Surroundings surroundings, @Nul
         RESTORED,
         UNFINISHED_CREATION,
         UNFINISHED_REPLACEMENT,
+        /// An operator has run `raftd recover start-empty`.
+        MAY_START_EMPTY,
         /// It certainly holds a cluster that never was a copy. Read only with `--follow`.
         ORDINARY_CLUSTER
     }
@@ -59,10 +63,12 @@ record DirectoryFacts(Set<Mark> marks, StartHost.Surroundings surroundings, @Nul
         List<RestoredFounder> founders = List.of();
         FoundersOrigin origin = FoundersOrigin.CHOSEN;
         LastRun lastRun = new LastRun(null, null);
+        FormerData formerData = null;
         try {
             Disk root = host.existingDirectory();
             if (root != null) {
                 readMarks(root, marks);
+                formerData = marks.contains(Mark.DATA) ? null : FormerData.find(root, host.subdirectories());
                 lastRun = new LastRun(new AddressFiles(root).note(), new AddressFiles(root).duplicate());
                 if (!isChecked && !settings.forcesNewCluster() && !marks.contains(Mark.UNFINISHED_CREATION)) {
                     founders = founders(root, settings);
@@ -80,7 +86,7 @@ record DirectoryFacts(Set<Mark> marks, StartHost.Surroundings surroundings, @Nul
         }
         boolean usesList = owner == null || (!isChecked && settings.cluster().repair() != null);
         return new DirectoryFacts(marks, host.surroundings(), owner, fault, founders, origin,
-                usesList ? listFault(settings.cluster()) : null, lastRun);
+                usesList ? listFault(settings.cluster()) : null, lastRun, formerData);
     }
 
     private static void readMarks(Disk root, Set<Mark> marks) {
@@ -89,6 +95,7 @@ record DirectoryFacts(Set<Mark> marks, StartHost.Surroundings surroundings, @Nul
         mark.accept(Mark.UNFINISHED_CREATION, DataDirRewrite.isCreating(root));
         mark.accept(Mark.IDENTITY_FILE, DataDir.hasFile(root, "identity"));
         mark.accept(Mark.RESTORED, DataDir.hasFile(root, DataDirRewrite.REPORT));
+        mark.accept(Mark.MAY_START_EMPTY, DataDir.hasFile(root, KeptCopies.PERMISSION_FILE));
         mark.accept(Mark.REMOVED, DataDir.isMarkedRemoved(root));
         mark.accept(Mark.DATA, DataDirRewrite.hasData(root));
     }

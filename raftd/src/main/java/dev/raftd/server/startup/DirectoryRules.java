@@ -33,7 +33,8 @@ record DirectoryRules(StartSettings settings, DirectoryFacts directory, @Nullabl
         ClusterConfig cluster = settings.cluster();
         StorageException fault = directory.fault();
         if (fault != null && (cluster.repair() == null || fault.code() != StorageException.StorageFault.CORRUPT)) {
-            throw fault;
+            boolean isUnfinished = fault.code() == StorageException.StorageFault.UNFINISHED && cluster.repair() == null;
+            throw isUnfinished ? new FormerDataRules(settings, directory).unfinished(fault) : fault;
         }
         StartPlan naming = cluster.named() == null ? null : findId(cluster, cluster.named());
         if (naming != null) {

@@ -126,7 +126,7 @@ record EntryRules(StartSettings settings, DirectoryFacts directory, @Nullable Me
         String objection = list.objectionToFounding(ownUrl);
         Member expected = objection == null ? null : list.expectedAt(ownUrl);
         if (expected != null && expected.clientUrl() != null) {
-            throw LostDataException.stillExpected(String.valueOf(objection), expected.id(), settings.dir());
+            return succeed(list, expected, String.valueOf(objection));
         }
         if (expected != null) {
             throw new UnavailableException("wrong_cluster", objection + ", and has added this member, so it does not found a second one; "
@@ -138,9 +138,26 @@ record EntryRules(StartSettings settings, DirectoryFacts directory, @Nullable Me
                     + "otherwise stop that member, and run 'raftd recover set-aside' on its data directory");
         }
         StartPlan found = new StartPlan.Found(new Identity(settings.id(), list.clusterId()));
-        // self-repair has listened already
-        return list.others().isEmpty() && settings.cluster().repair() == null
+        // self-repair has looked for former data, and listened
+        if (settings.cluster().repair() != null) {
+            return found;
+        }
+        new FormerDataRules(settings, directory).requireMayFound(list);
+        return list.others().isEmpty()
                 ? new StartPlan.Listen(LOCAL_URL.matcher(ownUrl).matches() ? BRIEF_LISTENING_MILLIS : LISTENING_MILLIS, found)
                 : found;
+    }
+
+    /// Another cluster has had a member at this one's URL.
+    private StartPlan succeed(ListRules list, Member former, String objection) throws LostDataException {
+        ClusterConfig cluster = settings.cluster();
+        MembersResponse old = list.clusterOf(former);
+        // the id of a named founder depends on the token
+        boolean hasSameToken = cluster.named() != null && old.members().stream().map(Member::id).anyMatch(cluster.peers()::containsKey);
+        if (hasSameToken || cluster.repair() != null) {
+            throw LostDataException.stillExpected(objection, former.id(), settings.dir());
+        }
+        new FormerDataRules(settings, directory).requireMayFound(list);
+        return new StartPlan.AskSuccessors(Long.parseUnsignedLong(old.clusterId(), 16), former.id(), false);
     }
 }

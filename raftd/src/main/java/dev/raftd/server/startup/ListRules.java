@@ -66,13 +66,24 @@ public record ListRules(long clusterId, List<String> others, Map<String, Members
     /// Why an empty member must not found the cluster; null if it may. As in etcd, a founder does not wait for silent members.
     public @Nullable String objectionToFounding(String ownUrl) {
         List<String> foreign = foreign();
-        boolean exists = others.stream().anyMatch(url -> !foreign.contains(url) && acceptsWrites(url));
+        boolean exists = isFounded();
         int size = others.size() + 1;
         Member expected = expectedAt(ownUrl);
         // a founder with a mistake in its list runs if it cannot get a quorum, so that 'raftctl why' can compare the lists
         boolean isMistaken = expected != null && !expected.learner() && expected.clientUrl() == null
                 && size - foreign.size() < MajorityConfig.quorum(size);
         return exists || isMistaken ? null : foreign.stream().filter(this::isEstablished).findFirst().map(this::describe).orElse(null);
+    }
+
+    /// Whether the other members have founded the listed cluster, and elected a leader.
+    boolean isFounded() {
+        return others.stream().anyMatch(url -> !foreign().contains(url) && acceptsWrites(url));
+    }
+
+    /// The other cluster that has this member.
+    MembersResponse clusterOf(Member expected) {
+        return foreign().stream().map(answers::get).filter(Objects::nonNull).filter(answer -> answer.members().contains(expected))
+                .findFirst().orElseThrow();
     }
 
     /// The member that another cluster has at this URL, preferably one that was just added; null for none.

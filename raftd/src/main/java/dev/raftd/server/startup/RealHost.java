@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -124,6 +125,12 @@ public final class RealHost implements StartHost {
     @Override
     public @Nullable Disk existingDirectory() {
         return RealDisk.exists(dir) ? RealDisk.openReadOnly(dir) : null;
+    }
+
+    @Override
+    public List<String> subdirectories() {
+        return RealDisk.names(dir).stream().filter(name -> RealDisk.isDirectory(dir.resolve(name)))
+                .sorted(Comparator.comparingLong((String name) -> RealDisk.modifiedMillis(dir.resolve(name))).reversed()).toList();
     }
 
     @Override
@@ -221,6 +228,11 @@ public final class RealHost implements StartHost {
         waiting.waits(wait, repair, survey.failures());
     }
 
+    @Override
+    public void publish(StartPlan.WaitToFound wait) throws UsageException, UnavailableException {
+        waiting.waits(wait);
+    }
+
     /// Serves the ports of a removed member until the process is stopped. Call it when the member has closed them and its directory.
     public void waitAfterRemoval() throws UsageException, UnavailableException {
         new WaitingMember(addresses, dialer).removed();
@@ -257,7 +269,8 @@ public final class RealHost implements StartHost {
                     .ask(noticeUrls(cluster), ID_TIMEOUT, url -> ClusterClient.members(dialer, url, CONNECT_MILLIS, JOIN_TIMEOUT_MILLIS))
                     .stream().flatMap(answer -> Stream.ofNullable(answer.value())).flatMap(list -> list.members().stream()).toList();
             return Stream.concat(members.stream().filter(member -> member.id() == cluster.id()),
-                    members.stream().filter(member -> member.peerUrl().equals(ownUrl))).mapToLong(Member::id).findFirst().orElse(cluster.id());
+                    members.stream().filter(member -> member.peerUrl().equals(ownUrl))).mapToLong(Member::id).findFirst()
+                    .orElse(cluster.id());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return cluster.id();

@@ -11,7 +11,6 @@ import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.RepairFiles;
 import dev.raftd.server.storage.StartRecord;
 import dev.raftd.server.storage.StorageException;
-import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,19 +74,14 @@ final class RepairVolume {
         }
     }
 
-    /// Deletes [SelfRepair#OVERRIDE_FILE], and returns whether it existed.
+    /// Deletes [KeptCopies#PERMISSION_FILE], and returns whether it existed.
     boolean takeOverride() {
-        try {
-            if (root.list().stream().noneMatch(file -> file.name().equals(SelfRepair.OVERRIDE_FILE))) {
-                return false;
-            }
-            root.delete(SelfRepair.OVERRIDE_FILE);
+        boolean existed = KeptCopies.takePermission(root);
+        if (existed) {
             LOG.warn("self-repair: found and deleted {}; it permits an empty cluster if it was created while this process waited",
-                    root.path(SelfRepair.OVERRIDE_FILE));
-            return true;
-        } catch (IOException e) {
-            throw StorageException.of(e, "cannot delete " + root.path(SelfRepair.OVERRIDE_FILE));
+                    root.path(KeptCopies.PERMISSION_FILE));
         }
+        return existed;
     }
 
     void write(RepairNote note) {

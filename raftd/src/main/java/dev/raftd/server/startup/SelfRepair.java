@@ -28,8 +28,6 @@ import org.slf4j.LoggerFactory;
 /// The directory is not locked between the rounds, so an operator can restore into it while the member waits. All methods may throw
 /// [StorageException].
 public final class SelfRepair {
-    /// An operator creates this file in the data directory of a waiting member to permit an empty cluster.
-    public static final String OVERRIDE_FILE = "self-repair-start-empty";
     private static final Logger LOG = LoggerFactory.getLogger(SelfRepair.class);
     private static final ArchiveFinding NOT_PROBED = new ArchiveFinding.Unknown("this member has not looked at it yet", false);
 
@@ -55,6 +53,10 @@ public final class SelfRepair {
 
     StartFacts.Round survey(StartHost host) throws InterruptedException {
         Map<String, PeerState> peers = host.states(plan.others(), inspect());
+        // the data shows that a cluster existed, even if its note is gone
+        if (volume instanceof Volume.Blank && !plan.follows() && FormerData.find(root, host.subdirectories()) != null) {
+            volume = new Volume.Noted(new RepairNote(NoteStage.EMPTIED, 0, 0));
+        }
         return surveyed(peers, needsArchive(peers) ? host.archive() : NOT_PROBED, host.quiet());
     }
 

@@ -30,12 +30,16 @@ public record StartFacts(StartSettings settings, Progress progress, Stage stage,
         REPLACED
     }
 
-    sealed interface Stage permits DirectoryFacts, Twin, Called, Round, LeaderAnswer, OpenLog, LoadedStore, ReplayedStore, Failed {}
+    sealed interface Stage
+            permits DirectoryFacts, Twin, Called, Successors, Round, LeaderAnswer, OpenLog, LoadedStore, ReplayedStore, Failed {}
 
     record Twin(StartPlan.LookForTwin asked, Occupant occupant) implements Stage {}
 
     /// @param caller null if no running member has connected
     record Called(StartPlan.Listen asked, @Nullable CallingMember caller) implements Stage {}
+
+    /// @param peers the answers by peer URL; a member that did not answer is missing
+    record Successors(StartPlan.AskSuccessors asked, Map<String, PeerState> peers) implements Stage {}
 
     /// A round of self-repair.
     ///

@@ -54,6 +54,9 @@ public interface StartHost {
     @Nullable
     Disk existingDirectory();
 
+    /// The names of the data directory's subdirectories, the most recently changed one first.
+    List<String> subdirectories();
+
     /// Creates the data directory, and the certificates of `--auto-tls`, if they are missing.
     Disk directory() throws UsageException;
 
@@ -84,6 +87,8 @@ public interface StartHost {
 
     /// Serves the reason for a wait on the ports, until [#closePorts].
     void publish(StartPlan.Wait wait, SelfRepair repair) throws UsageException, UnavailableException;
+
+    void publish(StartPlan.WaitToFound wait) throws UsageException, UnavailableException;
 
     void closePorts();
 

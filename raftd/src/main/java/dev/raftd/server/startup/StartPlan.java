@@ -5,6 +5,7 @@ import dev.raftd.server.process.RemovedException;
 import dev.raftd.server.process.UnavailableException;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairNote;
 import dev.raftd.server.repair.RepairRequest;
 import dev.raftd.server.replica.Bootstrap;
@@ -41,6 +42,11 @@ public sealed interface StartPlan {
         }
     }
 
+    /// Serves the reason on the member's ports, and asks again after a pause.
+    ///
+    /// @param state what it tells the other founders
+    record WaitToFound(String detail, PeerState state, AskSuccessors then) implements StartPlan {}
+
     /// Exits. [ExitReason] derives the status, the message and the notice for `raftctl why` from the reason.
     record Refuse(Exception reason) implements StartPlan {}
 
@@ -53,6 +59,12 @@ public sealed interface StartPlan {
 
     /// @param isFirstEnough whether the members are asked in turn, until one answers
     record AskMembers(List<String> urls, boolean isFirstEnough) implements StartPlan {}
+
+    /// Asks the listed members whether they still run the cluster that has another member at this one's URL, or replace it, too.
+    ///
+    /// @param formerId      that member
+    /// @param hasOtherToken whether a member of that cluster has reported another token than this one's
+    record AskSuccessors(long oldClusterId, long formerId, boolean hasOtherToken) implements StartPlan {}
 
     /// A round of self-repair: inspects the directory, and asks the listed members and the archive.
     record Survey() implements StartPlan {}
@@ -110,6 +122,7 @@ public sealed interface StartPlan {
                 case DirectoryFacts directory -> new EntryRules(settings, directory, facts.answers()).enter(facts.progress());
                 case StartFacts.Twin twin -> EntryRules.unlessTwin(twin);
                 case StartFacts.Called called -> EntryRules.unlessCalled(settings, called);
+                case StartFacts.Successors successors -> new SuccessorRules(settings, successors.asked(), successors.peers()).decide();
                 case StartFacts.Round round -> new SelfRepairRules(round).decide(settings);
                 case StartFacts.LeaderAnswer answer -> SelfRepairRules.answered(answer);
                 case StartFacts.OpenLog log -> open.load(log);

@@ -8,6 +8,7 @@ import dev.raftd.raft.Storage;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.repair.RepairNote;
 import dev.raftd.server.replica.Bootstrap;
 import dev.raftd.server.settings.ClusterConfig;
@@ -88,6 +89,11 @@ public final class StartRun {
                 host.pause();
                 yield survey();
             }
+            case StartPlan.WaitToFound wait -> {
+                host.publish(wait);
+                host.pause();
+                yield wait.then();
+            }
             case StartPlan.Refuse(Exception reason) -> {
                 abort(reason);
                 throw reason;
@@ -103,6 +109,8 @@ public final class StartRun {
                 answers = MemberAnswers.of(host.members(question), settings.cluster(), progress == Progress.CHECKING);
                 yield decide();
             }
+            case StartPlan.AskSuccessors question ->
+                planFor(new StartFacts.Successors(question, host.states(settings.cluster().otherPeerUrls(), settings.id())));
             case StartPlan.Survey _ -> survey();
             case StartPlan.LookForTwin question -> {
                 // without the lock, the answer could come from the previous process on this very directory
@@ -197,6 +205,10 @@ public final class StartRun {
                 settings.id());
         attempt = attempts.begin(settings.cluster(), repair);
         Recovery.Recovered files = attempt.open(identity);
+        if (stage instanceof DirectoryFacts before && before.has(DirectoryFacts.Mark.MAY_START_EMPTY)) {
+            // the permission must not apply to a later loss
+            var _ = KeptCopies.takePermission(host.directory());
+        }
         Storage log = files.log();
         opened = new Opened(identity.clusterId(), log, stage instanceof DirectoryFacts found && found.has(DirectoryFacts.Mark.RESTORED));
         String rollback = files.verdicts().has(Verdicts.Kind.ROLLED_BACK) ? files.verdicts().describe(Verdicts.Kind.ROLLED_BACK) : null;

@@ -31,6 +31,10 @@ public record StartSettings(ClusterConfig cluster, Path dir, String listenUrl, L
         return PrintedCommand.join("raftd", "recover", "set-aside", dir.toString());
     }
 
+    String tokenOption() {
+        return cluster.launch().byName() ? "--initial-cluster-token" : "--cluster-token";
+    }
+
     /// Where the settings place the member.
     public AddressKeeper.Place place(Disk directory, long startId) {
         boolean isSpecific = !listenUrl.matches("https?://((0\\.0\\.0\\.0|\\[::]):\\d+|.*:0)");

@@ -83,6 +83,15 @@ final class WaitingMember {
         }
     }
 
+    void waits(StartPlan.WaitToFound wait) throws UsageException, UnavailableException {
+        serve(wait.state(), CauseCode.REPAIR_WAITING, wait.detail(), null);
+        if (!wait.detail().equals(lastReport)) {
+            lastReport = wait.detail();
+            LOG.warn("{}", lastReport);
+            ServiceManager.status(lastReport);
+        }
+    }
+
     void importing(String detail, @Nullable SelfRepair repair) {
         try {
             serve(repair == null ? ALONE : stateOf(repair), CauseCode.IMPORTING, detail, null);

@@ -6,6 +6,7 @@
 ///     the closed directory      DirectoryRules, RestoredRules   ForceNewCluster, TakeId
 ///     a round of self-repair    SelfRepairRules                 Wait, Replace, Import, Admit
 ///     the members' answers      EntryRules, ListRules           Continue, Found, Join, Import
+///     before a founding         FormerDataRules, SuccessorRules WaitToFound
 ///     the log, then the store   OpenDataRules, ListRules        LoadStore, Replay, Serve
 ///
 /// 1. The rules use no file, socket or clock. The simulation runs them and [StartRun] unchanged, on its own [StartHost].

@@ -83,6 +83,23 @@ public final class RepairFiles {
         }
     }
 
+    /// Moves the member's files out of the subdirectory. The identity arrives last, so that no member starts on a part of the data.
+    public void moveFromCopy(int copy) {
+        try (Closeable _ = DataDir.lock(root); Closeable _ = DataDir.lock(root.directory(COPY + copy))) {
+            Disk kept = root.directory(COPY + copy);
+            DataDirRewrite.keepAllButIdentity(kept, root);
+            kept.directory(DataDir.WAL).sync();
+            kept.directory(DataDir.SNAPSHOTS).sync();
+            kept.sync();
+            if (DataDirRewrite.has(kept, DataDir.IDENTITY)) {
+                kept.move(DataDir.IDENTITY, root);
+                kept.sync();
+            }
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot move the data out of " + copyPath(copy));
+        }
+    }
+
     /// Moves the member's files into the subdirectory. The identity goes first, so that no member starts on a part of the data.
     public void moveToCopy(int copy) {
         try (Closeable _ = DataDir.lock(root)) {

@@ -83,6 +83,11 @@ public interface ClusterView {
         return null;
     }
 
+    /// Identifies the token in this member's settings; 0 if it is unknown.
+    default long tokenHash() {
+        return 0;
+    }
+
     /// The JSON for one of etcd's routes; null if not known yet. Must not block.
     default @Nullable String document(EtcdPeerRoute route) {
         return null;

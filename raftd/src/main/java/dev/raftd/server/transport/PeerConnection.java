@@ -532,7 +532,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         server.member().view().acknowledgedIndex(asker,
                 index -> respondLater(ctx, new PeerState(PeerState.Phase.RUNNING, Long.parseUnsignedLong(server.config().clusterId(), 16),
                         members == null ? List.of() : members.members(), server.senders().admission().known().of(asker), index, isRemoved,
-                        site)));
+                        site, server.member().view().tokenHash())));
     }
 
     private void repair(ChannelHandlerContext ctx, @Nullable RepairRequest request) {

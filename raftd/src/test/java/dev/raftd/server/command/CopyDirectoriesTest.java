@@ -2,6 +2,7 @@ package dev.raftd.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.LogConfig;
@@ -57,6 +58,33 @@ final class CopyDirectoriesTest {
         assertThat(run("delete-copy", words)).isNotZero();
         assertThat(output).contains(reason);
         assertThat(dir.resolve(words[0])).exists();
+    }
+
+    @Test
+    void bringsBackACopyInPlaceOfAnInterruptedRestore() throws IOException {
+        Files.createFile(dir.resolve("unfinished"));
+        write("snap/partial");
+        assertThat(run("bring-back", COPY)).as(output).isZero();
+        assertThat(DataDir.identityOf(RealDisk.openReadOnly(dir))).isEqualTo(new Identity(1, 7));
+        assertThat(dir.resolve("snap/partial")).doesNotExist();
+        assertThat(dir.resolve(COPY)).doesNotExist();
+    }
+
+    @Test
+    void bringsNothingBackOverOtherData() throws IOException {
+        createMember();
+        assertThat(run("bring-back", COPY)).isNotZero();
+        assertThat(output).contains("has other data");
+        assertThat(run("bring-back", "../" + COPY)).isNotZero();
+        assertThat(dir.resolve(COPY + "/identity")).exists();
+    }
+
+    @Test
+    void settingDataAsideWithdrawsThePermissionForAnEmptyCluster() throws IOException {
+        assertThat(run("start-empty")).isZero();
+        assertThat(run("bring-back", COPY)).isZero();
+        assertThat(run("set-aside")).isZero();
+        assertThat(dir.resolve(KeptCopies.PERMISSION_FILE)).doesNotExist();
     }
 
     @Test

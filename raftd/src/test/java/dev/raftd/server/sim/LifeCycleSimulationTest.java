@@ -17,7 +17,7 @@ class LifeCycleSimulationTest {
         assertThat(summary.violations()).extracting(result -> "seed " + result.seed() + ": " + result.violation()).isEmpty();
         assertThat(summary.coverage()).containsKeys("start: FOUND", "start: JOIN", "start: CONTINUE", "import", "cluster forced",
                 "forced cluster completed", "start fails: data_missing", "start fails: corrupt", "start fails: other_member",
-                "start fails: not_a_member");
+                "start fails: not_a_member", "start fails: set_aside", "cluster replaced in place");
     }
 
     @Test

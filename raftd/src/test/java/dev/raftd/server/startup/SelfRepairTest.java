@@ -9,6 +9,7 @@ import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.process.StateDiffersException;
 import dev.raftd.server.recovery.MemberLaunch;
 import dev.raftd.server.repair.PeerState.Phase;
+import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairAnswer.Verdict;
 import dev.raftd.server.repair.RepairAnswer;
@@ -199,7 +200,7 @@ class SelfRepairTest {
     @Test
     void theOverrideAppliesOnlyToTheProcessThatWaits() {
         assertThat(foundsWith(PRESENT)).isFalse();
-        disk.replace(SelfRepair.OVERRIDE_FILE, new byte[0]);
+        disk.replace(KeptCopies.PERMISSION_FILE, new byte[0]);
         SimDisk withFile = disk.copy();
         assertThat(foundsWith(PRESENT)).isTrue();
         for (SimDisk copy : List.of(withFile, disk.copy())) {
@@ -212,7 +213,7 @@ class SelfRepairTest {
     void theOverrideDoesNotDiscardData() throws IOException {
         storeDamagedData();
         var _ = round(Map.of());
-        disk.replace(SelfRepair.OVERRIDE_FILE, new byte[0]);
+        disk.replace(KeptCopies.PERMISSION_FILE, new byte[0]);
         assertThat(foundsWith(ABSENT)).isFalse();
         assertThat(repair.state().phase()).isEqualTo(Phase.LOST);
     }

@@ -1,0 +1,50 @@
+package dev.raftd.server.startup;
+
+import dev.raftd.server.process.LostDataException;
+import dev.raftd.server.recovery.MemberLaunch;
+import dev.raftd.server.recovery.PrintedCommand;
+import dev.raftd.server.startup.DirectoryFacts.Mark;
+import dev.raftd.server.storage.StorageException;
+import java.util.stream.Collectors;
+
+/// Keeps a member from founding an empty cluster if its restore has failed, or was forgotten.
+record FormerDataRules(StartSettings settings, DirectoryFacts directory) {
+    void requireMayFound(ListRules list) throws LostDataException {
+        FormerData former = directory.formerData();
+        if (former == null || directory.has(Mark.MAY_START_EMPTY)) {
+            return;
+        }
+        // a single member that gets a list of several cannot serve by itself
+        boolean growsIntoList = former.wasAlone() && !list.others().isEmpty();
+        // with the id of the former data, the others have founded an empty cluster in its place
+        boolean joinsOthers = list.isFounded() && former.clusterId() != 0 && former.clusterId() != list.clusterId();
+        if (!growsIntoList && !joinsOthers) {
+            throw LostDataException.setAside(settings.dir() + " holds only data that was set aside, so this member founds no cluster; "
+                    + "to restore a snapshot file or an archive: " + restoreCommand() + " ; " + otherWays());
+        }
+    }
+
+    /// Completes the error of an interrupted restore.
+    StorageException unfinished(StorageException fault) {
+        return new StorageException(fault.code(), String.valueOf(fault.getMessage()), "Run that command again; " + otherWays());
+    }
+
+    private String otherWays() {
+        String dir = settings.dir().toString();
+        String startEmpty = "to start without data on purpose: " + PrintedCommand.join("raftd", "recover", "start-empty", dir);
+        FormerData former = directory.formerData();
+        return former == null
+                ? startEmpty
+                : "to bring the former data back: " + PrintedCommand.join("raftd", "recover", "bring-back", dir, former.name()) + " ; "
+                        + startEmpty;
+    }
+
+    private String restoreCommand() {
+        MemberLaunch launch = settings.cluster().launch();
+        String list = launch.listed().entrySet().stream().map(member -> member.getValue() + "=" + member.getKey()).sorted()
+                .collect(Collectors.joining(","));
+        return PrintedCommand.join("raftd", "restore", "BACKUP", launch.byName() ? "--name" : "--id", launch.key(), "--data-dir",
+                settings.dir().toString(), launch.byName() ? "--initial-cluster" : "--peers", list,
+                settings.tokenOption() + "=" + launch.token());
+    }
+}
