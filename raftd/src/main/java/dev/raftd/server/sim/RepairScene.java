@@ -61,11 +61,6 @@ final class RepairScene {
                         && world.running().stream().allMatch(member -> hasWrites(member, count)));
     }
 
-    /// Call it when no member runs, and the next cluster is meant to be empty.
-    void forgetWrites() {
-        acknowledged.clear();
-    }
-
     /// Waits until a majority commits again.
     void awaitCommit() {
         long before = world.running().stream().mapToLong(member -> member.replica.revision()).max().orElse(0);
