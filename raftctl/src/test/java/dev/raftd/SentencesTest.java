@@ -22,9 +22,8 @@ final class SentencesTest {
     private static final String SEARCH = "(contains|startsWith|endsWith|indexOf|lastIndexOf|matches|regionMatches|split|replace\\w*)\\(";
     private static final Pattern SEARCHES_SENTENCE = Pattern
             .compile(SENTENCE + "\\)?\\s*\\.(" + SEARCH + "|equals\\(\")|\\.matcher\\([\\w.()\\s]*?" + SENTENCE);
-    /// The adapter for members of 0.5.0 and earlier, the removal of a final period, and the files whose facts have no fields.
-    private static final Set<String> ALLOWED = Set.of("OlderSentences.java", "ExitReason.java", "ClientHandshakes.java",
-            "CopyTrouble.java", "PlaceAlarms.java", "SpaceTrouble.java", "WaitingMembers.java");
+    /// The adapter for members of 0.5.0 and earlier, and the removal of a final period.
+    private static final Set<String> ALLOWED = Set.of("OlderSentences.java", "ExitReason.java");
 
     @Test
     @Tag("full")

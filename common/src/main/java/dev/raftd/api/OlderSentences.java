@@ -2,6 +2,8 @@ package dev.raftd.api;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,39 @@ public final class OlderSentences {
     public static Advice advice(String text) {
         int end = text.indexOf("; ");
         return end < 0 ? new Advice(text, null) : new Advice(text.substring(0, end), text.substring(end + 2));
+    }
+
+    /// Splits the reason why a handshake has failed, which may contain semicolons, from the next step.
+    public static Advice handshakeAdvice(String text) {
+        int end = text.lastIndexOf("; ");
+        return end < 0 ? new Advice(text, null) : new Advice(text.substring(0, end), text.substring(end + 2));
+    }
+
+    /// Splits `CODE: REASON` of a member that waits; empty for other texts.
+    public static Optional<Map.Entry<String, String>> codeAndReason(String text) {
+        int end = text.indexOf(": ");
+        return end < 0 ? Optional.empty() : Optional.of(Map.entry(text.substring(0, end), text.substring(end + 2)));
+    }
+
+    /// The warnings of a copy that name an alarm of its source.
+    public static List<Advice> sourceAlarms(FollowStatus follow) {
+        return follow.warnings().stream().filter(warning -> warning.startsWith(FollowStatus.SOURCE_ALARM)).map(OlderSentences::advice)
+                .toList();
+    }
+
+    /// Whether a stored verdict on the store was written after a single handshake, although nothing was wrong with the store.
+    public static boolean isFoundedTwice(String verdict) {
+        return verdict.matches("member \\S+ has founded a second cluster: .*");
+    }
+
+    /// The facts of an alarm that `why` needs.
+    public static Map<String, Object> facts(Alarm alarm) {
+        if (alarm.code().equals("member_moved")) {
+            String dataDir = alarm.next().replaceFirst("(?s).*?raftd recover move ", "").replaceFirst("(?s)^'(.*)'$", "$1");
+            return Map.of("actualUrl", alarm.detail().replaceFirst(".* has moved: its peer URL (.+) differs from the stored one, .+", "$1"),
+                    "dataDir", dataDir.replace("'\\''", "'"));
+        }
+        return alarm.next().contains("alarm disarm") ? Map.of("reason", "ALARM") : Map.of();
     }
 
     /// What the caller lacks according to the detail of `permission_denied`.

@@ -6,6 +6,7 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.ApiJson;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.OlderSentences;
 import dev.raftd.condition.MemberCondition.CloneSeen;
 import dev.raftd.condition.MemberCondition.ConnectionLimit;
 import dev.raftd.condition.MemberCondition.DirectoryLost;
@@ -52,8 +53,9 @@ public final class AlarmText {
     }
 
     /// The condition behind an alarm whose [Effects] belong to this type.
+    @SuppressWarnings("deprecation") // deprecated only for other programs
     public static <T extends MemberCondition> T facts(Alarm alarm, Class<T> type) {
-        return JSON.convertValue(alarm.facts() == null ? OlderAlarms.facts(alarm) : alarm.facts(), type);
+        return JSON.convertValue(alarm.facts() == null ? OlderSentences.facts(alarm) : alarm.facts(), type);
     }
 
     private static @Nullable Text text(String self, MemberCondition condition) {
@@ -95,7 +97,11 @@ public final class AlarmText {
                     "rejected a " + message + " from " + MemberIds.member(sender) + ": its term " + term
                             + " is implausibly far ahead of this member's term " + ownTerm,
                     "stop " + MemberIds.member(sender) + ", check its disk and memory, and replace it");
-            case InvalidMessage(long sender, String message, String finding) -> new Text(
+            case InvalidMessage(long sender, String message, String finding, boolean ahead) when ahead -> new Text(
+                    MemberIds.member(sender) + " has entries that its leader lacks: " + finding,
+                    "the other members may have been rolled back, so keep its data; stop the clients, and save the store of each member with "
+                            + "'raftctl snapshot save FILE -e URL' before you replace one");
+            case InvalidMessage(long sender, String message, String finding, _) -> new Text(
                     MemberIds.member(sender) + " sent a " + message + " that a correct member never sends: " + finding,
                     "run the same version of raftd on all members; if it recurs, check the memory of " + MemberIds.member(sender));
             case ConnectionLimit(String finding) ->

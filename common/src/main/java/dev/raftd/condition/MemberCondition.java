@@ -50,7 +50,8 @@ public sealed interface MemberCondition {
 
     record TermJump(long sender, String message, long term, long ownTerm) implements MemberCondition {}
 
-    record InvalidMessage(long sender, String message, String finding) implements MemberCondition {}
+    /// @param ahead whether it acknowledged entries beyond the end of its leader's log
+    record InvalidMessage(long sender, String message, String finding, boolean ahead) implements MemberCondition {}
 
     record ConnectionLimit(String finding) implements MemberCondition {}
 

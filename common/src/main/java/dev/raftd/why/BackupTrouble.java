@@ -3,9 +3,9 @@ package dev.raftd.why;
 import dev.raftd.MemberIds;
 import dev.raftd.api.BackupStatus;
 import dev.raftd.api.BackupStatus.LostRevisions;
-import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.condition.Effects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// Reports a continuous backup that lags, fails or has a gap, and a rollback that the archive has revealed.
 record BackupTrouble(ClusterState state) {
     /// Members whose volumes went back to different moments cause these, although none of them is faulty.
-    private static final Set<String> ALARMS_OF_ROLLBACK = Set.of("invalid_message", "entries_missing", ErrorCode.STATE_DIFFERS.toString());
+    private static final Set<Effects> ALARMS_OF_ROLLBACK = Set.of(Effects.INVALID_MESSAGE, Effects.ENTRIES_MISSING, Effects.DIVERGED,
+            Effects.STORES_DIFFER);
     private static final Set<CauseCode> CAUSES_OF_ROLLBACK = Set.of(CauseCode.STATE_DIFFERS, CauseCode.LOST_DATA);
 
     /// Puts a rollback first, because each write and each replaced member makes it harder to undo.
@@ -25,15 +26,15 @@ record BackupTrouble(ClusterState state) {
         if (causes.isEmpty()) {
             return diagnosis;
         }
-        List<Cause> explained = state.members().stream().flatMap(BackupTrouble::alarmsOfRollback).toList();
-        diagnosis.causes().stream().filter(cause -> cause.code() != CauseCode.ROLLED_BACK && !explained.contains(cause))
+        List<String> explained = state.members().stream().flatMap(BackupTrouble::alarmsOfRollback).map(Cause::sentence).toList();
+        diagnosis.causes().stream().filter(cause -> cause.code() != CauseCode.ROLLED_BACK && !explained.contains(cause.sentence()))
                 .map(cause -> CAUSES_OF_ROLLBACK.contains(cause.code()) ? fromOtherMoment(cause) : cause).forEach(causes::add);
         return diagnosis.withCauses(false, causes);
     }
 
     private static Stream<Cause> alarmsOfRollback(Evidence member) {
-        return Stream.ofNullable(member.status()).flatMap(status -> status.alarms().stream())
-                .filter(alarm -> ALARMS_OF_ROLLBACK.contains(alarm.code())).map(alarm -> ProcessTrouble.cause(member, alarm));
+        return ProcessTrouble.alarmsOf(member).filter(alarm -> ALARMS_OF_ROLLBACK.contains(Effects.of(alarm)))
+                .map(alarm -> ProcessTrouble.cause(member, alarm));
     }
 
     private static Cause fromOtherMoment(Cause cause) {

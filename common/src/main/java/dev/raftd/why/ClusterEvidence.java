@@ -2,9 +2,11 @@ package dev.raftd.why;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.raftd.api.Evidence;
+import dev.raftd.api.OlderSentences;
 import dev.raftd.api.StatusResponse;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The responses of all members.
@@ -55,14 +57,15 @@ public record ClusterEvidence(List<Evidence> evidence, List<SilentMember> silent
         }
 
         /// Release 0.5.0 and its bundles have only the detail: `REASON; NEXT` for TLS, and `CODE: REASON` for a member that waits.
+        @SuppressWarnings("deprecation") // deprecated only for other programs
         private static @Nullable Explanation olderExplanation(FailureKind how, String detail) {
             if (how == FailureKind.TLS) {
-                int end = detail.lastIndexOf("; ");
-                return new Explanation(CauseCode.CLIENT_REFUSED, end < 0 ? detail : detail.substring(0, end),
-                        end < 0 ? CauseCode.CLIENT_REFUSED.next() : detail.substring(end + 2));
+                OlderSentences.Advice advice = OlderSentences.handshakeAdvice(detail);
+                return new Explanation(CauseCode.CLIENT_REFUSED, advice.fault(),
+                        Objects.requireNonNullElse(advice.next(), CauseCode.CLIENT_REFUSED.next()));
             }
-            int end = detail.indexOf(": ");
-            return end < 0 ? null : WaitingMembers.explanation(detail.substring(0, end), detail.substring(end + 2));
+            return OlderSentences.codeAndReason(detail).map(parts -> WaitingMembers.explanation(parts.getKey(), parts.getValue()))
+                    .orElse(null);
         }
 
         /// Why a member that is running gave no evidence.

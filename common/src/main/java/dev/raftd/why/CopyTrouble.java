@@ -3,9 +3,11 @@ package dev.raftd.why;
 import dev.raftd.MemberIds;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.FollowStatus;
+import dev.raftd.api.OlderSentences;
 import dev.raftd.api.StatusResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// work on a copy.
 record CopyTrouble(ClusterState state) {
     /// Separates a member's problem from its next step.
-    private static final String SEPARATOR = "; ";
     private static final String FULL_NEXT = "restart each member of the copy with a larger --quota for the data, or a larger heap for the "
             + "index, before the source compacts the missing revisions; a copy cannot delete keys or compact by itself";
     private static final String FILLING_NEXT = "on all members of the copy, raise --quota for the data, set a larger heap for the index, "
@@ -71,10 +72,9 @@ record CopyTrouble(ClusterState state) {
 
     @SuppressWarnings("deprecation") // deprecated only for other programs
     private static List<Cause> sourceAlarms(FollowStatus follow) {
-        return follow.warnings().stream().filter(warning -> warning.startsWith(FollowStatus.SOURCE_ALARM))
-                .map(warning -> List.of(warning.split(SEPARATOR, 2)))
-                .map(parts -> new Cause(CauseCode.ALARM, 0, "forwarded writes fail: " + parts.getFirst(), parts.getLast(), evidence(follow),
-                        0))
+        return OlderSentences.sourceAlarms(follow).stream()
+                .map(alarm -> new Cause(CauseCode.ALARM, 0, "forwarded writes fail: " + alarm.fault(),
+                        Objects.requireNonNullElse(alarm.next(), CauseCode.ALARM.next()), evidence(follow), 0))
                 .toList();
     }
 
@@ -143,11 +143,15 @@ record CopyTrouble(ClusterState state) {
         return status == null ? null : status.follow();
     }
 
+    @SuppressWarnings("deprecation") // deprecated only for other programs
     private static Cause reported(CauseCode code, long member, String subject, FollowStatus follow) {
         String problem = follow.problem();
-        List<String> parts = problem == null ? List.of() : List.of(problem.split(SEPARATOR, 2));
-        return new Cause(code, member, parts.isEmpty() ? subject : subject + ": " + parts.getFirst(),
-                parts.size() == 2 ? parts.getLast() : code.next(), evidence(follow), 0);
+        if (problem == null) {
+            return new Cause(code, member, subject, code.next(), evidence(follow), 0);
+        }
+        OlderSentences.Advice advice = OlderSentences.advice(problem);
+        return new Cause(code, member, subject + ": " + advice.fault(), Objects.requireNonNullElse(advice.next(), code.next()),
+                evidence(follow), 0);
     }
 
     private static List<String> evidence(FollowStatus follow) {

@@ -5,6 +5,7 @@ import dev.raftd.api.Alarm;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.Member;
 import dev.raftd.api.Member.PendingRole;
+import dev.raftd.condition.Effects;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +17,6 @@ import java.util.stream.Stream;
 /// The causes and their order stay.
 @SuppressWarnings("deprecation") // deprecated only for other programs
 final class MembershipSteps {
-    private static final String ENTRIES_MISSING = "entries_missing";
     /// The causes whose step is to start or repair the member. That is pointless once another member is replacing it.
     private static final Set<CauseCode> ABSENT = Set.of(CauseCode.UNREACHABLE, CauseCode.EXITED, CauseCode.CRASH_LOOP,
             CauseCode.PEERS_DIFFER, CauseCode.WRONG_CLUSTER, CauseCode.HANDSHAKE_REFUSED, CauseCode.DIRECTORY_LOST);
@@ -78,7 +78,7 @@ final class MembershipSteps {
             return member(cause.member());
         }
         if (raiser(cause, CauseCode.STATE_DIFFERS.toString()).isEmpty()) {
-            return raiser(cause, ENTRIES_MISSING).flatMap(this::member);
+            return raiser(cause, Effects.ENTRIES_MISSING.code).flatMap(this::member);
         }
         // the others keep this alarm for a while after the operator has stopped the member
         return find(m -> state.member(m.id()) instanceof Evidence e && CauseCode.STATE_DIFFERS.toString().equals(e.notServingReason()))

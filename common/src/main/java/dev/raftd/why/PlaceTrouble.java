@@ -50,13 +50,15 @@ public final class PlaceTrouble {
             return d;
         }
         Cause first = own.getFirst();
-        Stream<Cause> causes = d.causes().stream().map(cause -> cause.member() == member.id() && SYMPTOMS.contains(cause.code()) ? first : cause);
+        Stream<Cause> causes = d.causes().stream()
+                .map(cause -> cause.member() == member.id() && SYMPTOMS.contains(cause.code()) ? first : cause);
         List<Diagnosis.VoterReason> voters = d.voters().stream()
                 .map(voter -> voter.id() == member.id() && voter.code() != null && SYMPTOMS.contains(voter.code())
                         ? new Diagnosis.VoterReason(voter.id(), false, first.code(), first.sentence())
                         : voter)
                 .toList();
-        return new Diagnosis(d.index(), d.answer(), false, d.quorum(), voters, Stream.concat(causes, own.stream()).distinct().toList(), d.silent());
+        return new Diagnosis(d.index(), d.answer(), false, d.quorum(), voters, Stream.concat(causes, own.stream()).distinct().toList(),
+                d.silent());
     }
 
     private static Diagnosis explained(Diagnosis d, List<Cause> displaced, boolean hasLeader) {

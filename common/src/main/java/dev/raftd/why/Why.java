@@ -39,7 +39,8 @@ public final class Why {
             return WaitingMembers.alone(survey.silent());
         }
         ClusterState state = new ClusterState(survey);
-        return new Headline(state).addTo(MembershipSteps.applyTo(withAllCauses(state, survey, question), state));
+        Diagnosis withSteps = MembershipSteps.applyTo(withAllCauses(state, survey, question), state);
+        return new Headline(state).addTo(new BackupTrouble(state).withRollbackFirst(withSteps));
     }
 
     private static Diagnosis withAllCauses(ClusterState state, ClusterEvidence survey, WhyQuestion question) {
@@ -51,7 +52,7 @@ public final class Why {
         Diagnosis ofMachines = ranked(state, new TimingTrouble(state).addTo(new Instability(state).addTo(current)));
         Diagnosis all = new CopyTrouble(state).addTo(new TlsTrouble(state).addTo(ClientTrouble.addTo(ofMachines, state)));
         Diagnosis withWaiting = WaitingMembers.addTo(new BackupTrouble(state).addTo(all), survey.silent(), state.leader() != null);
-        Diagnosis placed = PlaceTrouble.addTo(new BackupTrouble(state).withRollbackFirst(withWaiting), state);
+        Diagnosis placed = PlaceTrouble.addTo(withWaiting, state);
         return SeparateClusters.addTo(question instanceof WhyQuestion.Newest ? RefusedWrites.addTo(placed, state) : placed, survey);
     }
 

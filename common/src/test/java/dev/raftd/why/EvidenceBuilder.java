@@ -157,7 +157,8 @@ final class EvidenceBuilder {
         String role = leads() ? "StateLeader" : lead == 0 ? "StatePreCandidate" : "StateFollower";
         List<Member> members = Stream.concat(
                 LongStream.rangeClosed(1, 3).mapToObj(
-                        m -> new Member(m, peerUrl + m, isNew || m == neverStarted ? null : "http://client" + m + clientPort, false, m == lead)),
+                        m -> new Member(m, peerUrl + m, isNew || m == neverStarted ? null : "http://client" + m + clientPort, false,
+                                m == lead)),
                 learners.stream().filter(m -> m > 3).map(m -> new Member(m, peerUrl + m, null, true, false))).map(eachMember).toList();
         return new Evidence(id, clusterId, tickMillis, 10, notServingReason, role, term, lead, leaderChanges, starts, members,
                 loopAnswers ? status(role) : null,

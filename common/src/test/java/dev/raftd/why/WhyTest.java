@@ -48,7 +48,8 @@ class WhyTest extends ThreeMembers {
         two.lead = 0;
         two.alarms = List.of(new Alarm("tls_reload_failed", "cannot reload", "correct the file"));
         List<Cause> causes = Why.diagnose(new ClusterEvidence(List.of(two.evidence()),
-                List.of(silent(1, SilentMember.FailureKind.REFUSED), silent(3, SilentMember.FailureKind.REFUSED))), new WhyQuestion.Newest()).causes();
+                List.of(silent(1, SilentMember.FailureKind.REFUSED), silent(3, SilentMember.FailureKind.REFUSED))),
+                new WhyQuestion.Newest()).causes();
         assertThat(causes.getFirst().code()).isNotEqualTo(CauseCode.ALARM);
         assertThat(causes.getLast().next()).isEqualTo("correct the file");
     }

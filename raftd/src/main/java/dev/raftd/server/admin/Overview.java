@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// @param member   the member that asked
 /// @param severity that of `raftctl why --check`
 /// @param causes   those of `raftctl why`, most urgent first
-record Overview(long member, boolean healthy, HealthCheck.Severity severity, String headline, List<Cause> causes, List<MemberState> members) {
+record Overview(long member, boolean healthy, HealthCheck.Severity severity, String headline, List<Cause> causes,
+        List<MemberState> members) {
     /// @param label  how the causes name the member
     /// @param serves whether it answered, and has no condition that takes it out of service
     /// @param status null if the member or its raft loop did not answer

@@ -95,11 +95,14 @@ final class MaintenanceService {
             Effects refusal = Effects.ofRefusal(String.valueOf(error));
             if (refusal.isStoreWrong()) {
                 gate.inspection().status(call.caller(),
-                        CallReply.of(call, s -> answer.accept(s, new StoreSummary(s.store().revision(), s.store().size().bytes(), List.of()))));
+                        CallReply.of(call,
+                                s -> answer.accept(s, new StoreSummary(s.store().revision(), s.store().size().bytes(), List.of()))));
             } else if (!serializable && (error == ErrorCode.NO_SPACE || refusal.service == Effects.Service.RESCUE)) {
                 call.execute(() -> report(call, true, answer));
             } else {
-                CallReply.<StoreSummary>of(call, store -> gate.inspection().status(call.caller(), CallReply.of(call, s -> answer.accept(s, store))))
+                CallReply
+                        .<StoreSummary>of(call,
+                                store -> gate.inspection().status(call.caller(), CallReply.of(call, s -> answer.accept(s, store))))
                         .answer(result);
             }
         });

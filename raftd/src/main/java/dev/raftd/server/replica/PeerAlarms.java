@@ -69,7 +69,8 @@ final class PeerAlarms {
                     + m.term() + " and has an acknowledgement for index " + m.commit() + " from " + MemberIds.member(self)
                     + ", whose log ends at " + lastIndex + "; durable entries were lost", tick);
         } else {
-            raise(m.from(), tick, new MemberCondition.InvalidMessage(m.from(), m.type().toString(), reason));
+            raise(m.from(), tick, new MemberCondition.InvalidMessage(m.from(), m.type().toString(), reason,
+                    m.type() == MessageType.MSG_APP_RESP && !m.reject() && m.index() > lastIndex));
         }
     }
 

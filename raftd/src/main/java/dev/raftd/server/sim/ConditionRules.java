@@ -32,7 +32,8 @@ record ConditionRules(RepairWorld world) {
         List<Evidence> evidence = running.stream().map(member -> member.turns.evidence()).toList();
         HealthCheck health = HealthCheck.of(new ClusterEvidence(evidence, List.of()));
         boolean serves = running.size() < world.machines.size() || running.stream().anyMatch(member -> !member.replica.refusesRequests());
-        check(serves || health.severity() == HealthCheck.Severity.CRITICAL, "CRITICAL", "no member serves, but why --check does not say so");
+        check(serves || health.severity() == HealthCheck.Severity.CRITICAL, "CRITICAL",
+                "no member serves, but why --check does not say so");
         for (RepairMember member : running) {
             member.replica.conditions().alarms().stream().filter(alarm -> Effects.of(alarm).etcd.isOwn())
                     .forEach(alarm -> checkShown(member, alarm, health.diagnosis().causes()));
@@ -41,7 +42,8 @@ record ConditionRules(RepairWorld world) {
 
     private static void checkShown(RepairMember member, Alarm alarm, List<Cause> causes) {
         check(causes.stream().takeWhile(cause -> cause.member() != member.id || !NETWORK_GUESSES.contains(cause.code()))
-                .anyMatch(cause -> cause.member() == member.id), "OWN_REASON", "why does not begin with the " + alarm.code() + " of "
+                .anyMatch(cause -> cause.member() == member.id), "OWN_REASON",
+                "why does not begin with the " + alarm.code() + " of "
                         + member.machine.name);
     }
 }

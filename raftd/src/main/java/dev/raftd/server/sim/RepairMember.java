@@ -196,7 +196,8 @@ final class RepairMember implements Transport, KeeperView {
         ExitReason reason = ExitReason.of(cause);
         boolean isClone = reason.code().equals(CauseCode.DUPLICATE_MEMBER.toString());
         RepairWorld.check(!isClone || world.clones.contains(machine), "NOT_DISPLACED", machine.name + " takes itself for a clone");
-        if (isClone || cause instanceof DirectoryReturnedException || (reason.exitStatus() == ExitStatus.CORRUPT && hasAlarm(CauseCode.DIRECTORY_LOST))) {
+        if (isClone || cause instanceof DirectoryReturnedException
+                || (reason.exitStatus() == ExitStatus.CORRUPT && hasAlarm(CauseCode.DIRECTORY_LOST))) {
             machine.exit(reason);
             return;
         }

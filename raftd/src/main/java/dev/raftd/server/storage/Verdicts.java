@@ -1,5 +1,6 @@
 package dev.raftd.server.storage;
 
+import dev.raftd.api.OlderSentences;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -28,8 +29,6 @@ public final class Verdicts {
 
     private static final Pattern READABLE = Pattern.compile("[ -~]{1,2000}");
 
-    /// Release 0.5.0 stored this as [Kind#STATE_DIFFERS] after a single handshake, although nothing was wrong with the store.
-    private static final Pattern FOUNDED_TWICE = Pattern.compile("member \\S+ has founded a second cluster: .*");
     private static final String DISPUTE_PREFIX = "disputed-by-";
 
     private final Disk wal;
@@ -77,6 +76,7 @@ public final class Verdicts {
     /// The text of a verdict, or a general one if the file is unreadable; null if there is no such verdict.
     ///
     /// @throws StorageException if the directory cannot be listed
+    @SuppressWarnings("deprecation") // deprecated only for other programs
     public @Nullable String read(Kind kind) {
         if (!exists(kind.file)) {
             return null;
@@ -86,7 +86,7 @@ public final class Verdicts {
             if (text == null || !READABLE.matcher(text).matches()) {
                 return describe(kind);
             }
-            return FOUNDED_TWICE.matcher(text).matches() ? null : text;
+            return OlderSentences.isFoundedTwice(text) ? null : text;
         } catch (StorageException e) {
             return describe(kind);
         }

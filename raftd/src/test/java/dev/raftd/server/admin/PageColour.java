@@ -13,7 +13,8 @@ public final class PageColour {
     public static String of(List<Evidence> evidence) {
         Evidence own = evidence.getFirst();
         List<PeerAnswer<Member, Evidence>> answers = own.members().stream().filter(member -> member.id() != own.id())
-                .map(member -> new PeerAnswer<>(member, evidence.stream().filter(e -> e.id() == member.id()).findFirst().orElseThrow(), null))
+                .map(member -> new PeerAnswer<>(member, evidence.stream().filter(e -> e.id() == member.id()).findFirst().orElseThrow(),
+                        null))
                 .toList();
         Overview overview = Overview.of(own, answers);
         boolean isBad = overview.severity() == HealthCheck.Severity.CRITICAL

@@ -75,6 +75,8 @@ class ConditionTableTest {
                 new Situation("a clone was refused", 3, cluster -> keeper(cluster, null).duplicateSeen(1, "on 10.0.0.9")),
                 new Situation("a stranger knows the only member with another directory", 1,
                         cluster -> keeper(cluster, null).claims().disputes(STRANGER, LossClaims.Claim.OTHER_DIRECTORY)),
+                new Situation("the only member has founded an empty cluster again", 1,
+                        cluster -> cluster.replica(1).conditions().raise(new MemberCondition.FoundedTwice(STRANGER, "/data"))),
                 new Situation("a stranger knows one of three members with another directory", 3,
                         cluster -> keeper(cluster, null).claims().disputes(STRANGER, LossClaims.Claim.OTHER_DIRECTORY)),
                 new Situation("the member was removed", 3, cluster -> TestCluster.ok(cluster
