@@ -209,7 +209,8 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule membershipRulesArePure = onlyDependOn(SERVER + ".membership", SERVER + ".membership", SERVER + ".reply",
-            SERVER + ".kv", CORE, "dev.raftd.confchange", "dev.raftd.tracker", "dev.raftd.quorum", "dev.raftd.raftpb", "dev.raftd.api")
+            SERVER + ".kv", CORE, "dev.raftd.confchange", "dev.raftd.tracker", "dev.raftd.quorum", "dev.raftd.raftpb", "dev.raftd.api",
+            "dev.raftd.why")
             .because("the decision depends only on the leader's state, not on a clock, disk or network");
 
     @ArchTest

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,7 @@ public record JoinCommand(String line, String missing) {
     private static final long DEFAULT_QUOTA_BYTES = 8L << 30;
     /// An id that follows from a name is a hash, and so almost never smaller.
     private static final long DERIVED_ID_MIN = 1_000_000_000;
-    private static final Pattern PLAIN_ON_NETWORK = Pattern.compile("http://(?!localhost:|127\\.|\\[::1]).*");
+    private static final String PLAIN_ON_NETWORK = "http://(?!localhost:|127\\.|\\[::1]).*";
 
     /// The command with only the id and the addresses.
     public static String withoutSettings(long id, String peerUrl, List<Member> members) {
@@ -141,7 +140,7 @@ public record JoinCommand(String line, String missing) {
     }
 
     private static boolean isPlain(Stream<String> urls) {
-        return urls.anyMatch(PLAIN_ON_NETWORK.asMatchPredicate());
+        return urls.anyMatch(url -> url.matches(PLAIN_ON_NETWORK));
     }
 
     @SuppressWarnings("deprecation") // deprecated only for other programs
