@@ -117,11 +117,7 @@ final class StateComparison implements LocalState {
         if (member == null) {
             return null;
         }
-        long newId = 1;
-        while (now.isMember(newId) || now.store().wasRemoved(newId)) {
-            newId++;
-        }
-        return new Replacement(id, newId, member.peerUrl());
+        return new Replacement(id, now.unusedId(), member.peerUrl());
     }
 
     /// The last index at which the stores of all reachable members were equal.

@@ -111,6 +111,8 @@ class RepairMutantTest {
             Map.entry("acceptsAClone", new Expected("NOT_DISPLACED", 28)),
             Map.entry("answersOnlyAtStoredUrls", new Expected("RECOVERY", 1)),
             Map.entry("regroupsUnasked", new Expected("KNOWS_ITS_PLACE", 1)),
+            Map.entry("staysOutOfServiceAfterTheReturn", new Expected("CONDITION_ENDS", 1)),
+            Map.entry("reportsACloneAsItsOwnFault", new Expected("OWN_FAULT", 1)),
             Map.entry("overlooksALostDirectory", new Expected("OWN_DIRECTORY", 3)));
 
     /// Returns the violated invariant of a seed, or an empty string. Its interface uses only JDK types, which all class loaders share.
