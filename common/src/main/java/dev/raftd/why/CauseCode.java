@@ -19,7 +19,8 @@ public enum CauseCode {
     PARTITION("repair the network between the voters' peer URLs; check the routes and the firewalls"),
 
     // one member that does not participate
-    REPAIR_WAITING("resolve the problem that the member reports, if there is one; it then continues by itself"),
+    REPAIR_WAITING("resolve the problem that the member reports, if there is one; it then continues by itself; if it should have data, "
+            + "check its --data-dir"),
     IMPORTING("wait; the member serves requests when the import is complete"),
     PEERS_DIFFER(
             "stop that member and start it with the --peers and --cluster-token of the others (--join if it was added later) "

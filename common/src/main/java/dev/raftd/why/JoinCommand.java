@@ -44,7 +44,7 @@ public record JoinCommand(String line, String missing) {
         List<Member> others = others(id, source.members());
         // the two commands have other defaults, such as for the compaction
         boolean isEtcd = others.stream()
-                .anyMatch(m -> m.id() >= DERIVED_ID_MIN && m.name() != null && !m.name().equals("member-" + m.id()));
+                .anyMatch(m -> m.id() >= DERIVED_ID_MIN && m.name() != null && !m.name().matches("member-\\d+"));
         String clientUrl = clientUrl(peerUrl, others);
         List<String> words = new ArrayList<>(addresses(id, peerUrl, others));
         List<String> missing = new ArrayList<>(List.of(isEtcd ? "a --name and a --data-dir of its own" : "a --data-dir of its own"));

@@ -81,7 +81,7 @@ final class MembershipSteps {
             return raiser(cause, Effects.ENTRIES_MISSING.code).flatMap(this::member);
         }
         // the others keep this alarm for a while after the operator has stopped the member
-        return find(m -> state.member(m.id()) instanceof Evidence e && CauseCode.STATE_DIFFERS.toString().equals(e.notServingReason()))
+        return find(m -> Stream.ofNullable(state.member(m.id())).anyMatch(e -> Effects.any(e, Effects::isStoreWrong)))
                 .or(() -> find(m -> state.member(m.id()) == null && m.pendingRole() != null && m.pendingRole().replacedBy() != 0));
     }
 
@@ -138,12 +138,13 @@ final class MembershipSteps {
     private String replace(Member old, Cause cause) {
         Evidence.LeaderEvidence leading = source.leading();
         // only a member knows the ids that were used before
-        boolean knowsId = leading != null && leading.unusedId() != 0;
+        long unusedId = leading == null ? 0 : leading.unusedId();
+        boolean knowsId = unusedId != 0;
         boolean isDifferent = cause.code() == CauseCode.STATE_DIFFERS || raiser(cause, CauseCode.STATE_DIFFERS.toString()).isPresent();
         if (isDifferent && !old.learner() && !cause.next().equals(CauseCode.STATE_DIFFERS.next())) {
             return cause.next(); // the alarm has the complete command
         }
-        String added = (knowsId ? MemberIds.text(leading.unusedId()) : "NEW") + "=" + old.peerUrl();
+        String added = (knowsId ? MemberIds.text(unusedId) : "NEW") + "=" + old.peerUrl();
         String check = cause.code() == CauseCode.LOST_DATA
                 ? "check its --data-dir; if the data is lost, "
                 : cause.code() == CauseCode.EXITED ? "keep its files and check its disk; then " : "";

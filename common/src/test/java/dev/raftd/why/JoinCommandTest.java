@@ -64,6 +64,12 @@ final class JoinCommandTest {
     }
 
     @Test
+    void theIdsOfRepairedMembersDoNotChangeTheCommand() {
+        leader.eachMember = m -> new Member(m.id() << 50, m.peerUrl(), m.clientUrl(), false, m.leader(), null, "member-" + m.id(), null);
+        assertThat(command("http://h4:2380").line()).startsWith("raftd start ");
+    }
+
+    @Test
     void membersWithIdsFromTheirNamesGetEtcdsCommand() {
         leader.quotaBytes = 2L << 30;
         leader.eachMember = m -> new Member(m.id() << 50, m.peerUrl(), m.clientUrl(), false, m.leader(), null, "m" + m.id(), null);

@@ -321,11 +321,12 @@ final class OnCallFaults {
                         OnCallFaults::evenSplit).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 // the process may exit because the cluster does not know its id
                 slow("a new member is started with a typo in its --id", Victim.CLUSTER,
-                        Set.of(CauseCode.HANDSHAKE_REFUSED, CauseCode.UNREACHABLE), scene -> {
+                        Set.of(CauseCode.HANDSHAKE_REFUSED, CauseCode.UNREACHABLE, CauseCode.EXITED), scene -> {
                             Host joining = added(scene);
                             return joinedWith(scene, joining, "--id", Long.toString(joining.id + UNUSED_OFFSET));
                         }).repairedBy(AdvisedStep.REMOVE_NEW_MEMBER)
-                        .ifDiagnosedAs(CauseCode.HANDSHAKE_REFUSED, AdvisedStep.CORRECT_NEW_MEMBER),
+                        .ifDiagnosedAs(CauseCode.HANDSHAKE_REFUSED, AdvisedStep.CORRECT_NEW_MEMBER)
+                        .ifDiagnosedAs(CauseCode.EXITED, AdvisedStep.CORRECT_NEW_MEMBER),
                 lengthy("a new member listens for its peers on the loopback address", Victim.CLUSTER, Set.of(CauseCode.PEER_PORT_SILENT),
                         OnCallFaults::joinedOnLoopback).repairedBy(AdvisedStep.CORRECT_LISTEN_PEER),
                 lengthy("a follower returns from a long repair and --snapshot-rate is too low", Victim.FOLLOWER,

@@ -35,7 +35,7 @@ final class StartFaults {
     static List<OperatorFault> all() {
         return List.of(
                 quick("a follower is started with another --cluster-token and a new data directory", Victim.FOLLOWER,
-                        Set.of(CauseCode.LOST_DATA),
+                        Set.of(CauseCode.REPAIR_WAITING),
                         scene -> started(scene, command -> with(with(command, "--cluster-token", "other"), "--data-dir", fresh(scene))))
                         .repairedBy(AdvisedStep.RESTORE_DATA_DIRECTORY),
                 slow("a follower is started with --listen-client and --listen-peer swapped", Victim.FOLLOWER,

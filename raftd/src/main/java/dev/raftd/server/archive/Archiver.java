@@ -137,7 +137,7 @@ public final class Archiver {
         ChunkWriter current = writer;
         if (current != null && current.claim().term() == term && current.claim().isValid() && current.findsLastMark()) {
             try {
-                timelines.review(current.claim());
+                timelines.review(current.claim(), lastMarkMillis);
             } catch (ArchiveException excluded) {
                 writer = null;
                 throw excluded;

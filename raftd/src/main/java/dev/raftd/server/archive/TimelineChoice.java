@@ -153,16 +153,18 @@ final class TimelineChoice {
 
     /// Looks for other writers every few seconds.
     ///
-    /// @param claim the last result of [#claim]
+    /// @param claim      the last result of [#claim]
+    /// @param markMillis the time of this leader's last mark; 0 for none
     /// @throws ArchiveException OTHER_WRITER
-    void review(ArchiveClaim claim) throws IOException {
+    void review(ArchiveClaim claim, long markMillis) throws IOException {
         long nowMillis = environment.monotonicMillis().getAsLong();
         if (nowMillis - reviewedMillis < WriterRules.QUIET_MILLIS) {
             return;
         }
         ArchivedTimeline own = claim.proof().timeline();
         List<WriterRules.Sighting> others = Objects.requireNonNull(watch).writers.others(own);
-        Admission.StayOut out = new WriterRules(own, Takeover.latest(target)).review(lastMillis(own, claim.proof().tail()), others);
+        Admission.StayOut out = new WriterRules(own, Takeover.latest(target)).review(lastMillis(own, claim.proof().tail()), markMillis,
+                others);
         if (out != null) {
             throw exclude(claim.term(), out);
         }

@@ -103,11 +103,13 @@ record WriterRules(ArchivedTimeline home, Takeover takeover) {
     /// For a leader that writes the home timeline. Returns null if it may continue.
     ///
     /// @param sinceMillis when that timeline began or was last written before this leader
-    Admission.@Nullable StayOut review(long sinceMillis, List<Sighting> others) {
+    /// @param markMillis  when this leader last reached the archive; a restored cluster may have earned it during a long outage
+    Admission.@Nullable StayOut review(long sinceMillis, long markMillis, List<Sighting> others) {
         if (isDisplaced(home)) {
             return displaced();
         }
-        return others.stream().filter(other -> !isDisplaced(other.timeline) && hasReturned(other, sinceMillis)).findFirst()
+        return others.stream().filter(other -> !isDisplaced(other.timeline))
+                .filter(other -> hasReturned(other, sinceMillis) || hasWrittenAlone(other, Math.max(sinceMillis, markMillis))).findFirst()
                 .map(WriterRules::writtenBy).orElse(null);
     }
 
@@ -129,8 +131,11 @@ record WriterRules(ArchivedTimeline home, Takeover takeover) {
     }
 
     private boolean isEstablished(Sighting other, long sinceMillis) {
-        return isLater(other) && isBeside(other)
-                && other.markMillis - Math.max(sinceMillis, other.timeline.startedMillis()) > ESTABLISHED_MILLIS;
+        return isBeside(other) && hasWrittenAlone(other, sinceMillis);
+    }
+
+    private boolean hasWrittenAlone(Sighting other, long sinceMillis) {
+        return isLater(other) && other.markMillis - Math.max(sinceMillis, other.timeline.startedMillis()) > ESTABLISHED_MILLIS;
     }
 
     private static Admission.StayOut displaced() {

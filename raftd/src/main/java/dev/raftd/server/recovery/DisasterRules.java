@@ -88,13 +88,16 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
         Seat newest = Objects.requireNonNull(survivor());
         // another timeline may be that of a staging copy, which has deleted or changed this cluster's keys
         boolean isOwnFuture = store != null && store.timelines.contains(last.timeline());
-        if (store != null && isOwnFuture && store.revision < firstOwn && store.index >= log(newest).index()) {
+        // a member that did not answer may have writes that the archive lacks
+        boolean isAllKnown = seats(seat -> seat.isSilent() || seat.hasUnreadData()).isEmpty();
+        if (store != null && isOwnFuture && isAllKnown && store.revision < firstOwn && store.index >= log(newest).index()) {
             return new RecoveryAdvice("archive", sentence + "; no key has changed since the rollback, so stop the programs that write, "
                     + "and afterwards repeat any change of users since then", List.of(), restore);
         }
         return new RecoveryAdvice("archive", sentence + "; the cluster then lacks the writes that only it has, which stay in their own "
                 + "timeline, so choose between the two", List.of(),
                 notAdvised("To restore it, and lose this cluster's writes from revision " + firstOwn + " on"
+                        + (isAllKnown ? "" : ", and any that only an unread member has")
                         + (isOwnFuture ? ":" : "; first make sure that no staging or test cluster wrote that timeline:"), restore));
     }
 

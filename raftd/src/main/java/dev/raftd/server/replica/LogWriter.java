@@ -252,10 +252,10 @@ final class LogWriter {
     /// Handles all queued work.
     TurnResult runOnce() {
         wakeUps.drainPermits();
+        rethrow(preparationFailure);
         if (!listener.mayWrite()) {
             return TurnResult.IDLE;
         }
-        rethrow(preparationFailure);
         queue.drainTo(backlog);
         if (backlog.isEmpty() && !full) {
             return TurnResult.IDLE;

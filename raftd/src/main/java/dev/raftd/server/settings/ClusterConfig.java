@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param repair null without `--self-repair`; with it, every start uses the listed members
 public record ClusterConfig(long id, String name, SortedMap<Long, Address> peers, List<Address> join, @Nullable NamedMember named,
         @Nullable RepairSettings repair, MemberLaunch launch) {
-    static final String TOKEN_WITH_IDS = "raftd";
+    public static final String TOKEN_WITH_IDS = "raftd";
 
     /// A member that is identified as in etcd. It takes any id from its data directory, or from the cluster that it joins.
     ///

@@ -68,7 +68,7 @@ enum Rule {
     LIVENESS,
     /// A single slow or unstable member does not affect the others.
     STEADY,
-    /// A leader reads and sends the backlog of a returning member in small steps and about once, and keeps its term.
+    /// A leader reads and sends the backlog of a returning member in small steps and at most four times, and keeps its term.
     CATCH_UP,
     /// A dead leader is replaced at once and a silent one after one election timeout, but link faults depose no leader.
     FAILOVER,

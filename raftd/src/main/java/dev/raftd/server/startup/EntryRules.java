@@ -153,7 +153,8 @@ record EntryRules(StartSettings settings, DirectoryFacts directory, @Nullable Me
         ClusterConfig cluster = settings.cluster();
         MembersResponse old = list.clusterOf(former);
         // the id of a named founder depends on the token
-        boolean hasSameToken = cluster.named() != null && old.members().stream().map(Member::id).anyMatch(cluster.peers()::containsKey);
+        boolean hasSameToken = cluster.named() != null
+                && old.members().stream().map(Member::id).anyMatch(id -> cluster.peers().containsKey(id));
         if (hasSameToken || cluster.repair() != null) {
             throw LostDataException.stillExpected(objection, former.id(), settings.dir());
         }

@@ -3,14 +3,15 @@ package dev.raftd.server.startup;
 import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.incarnation.IncarnationHistory;
 import dev.raftd.server.repair.KeptCopies;
-import dev.raftd.server.repair.RepairNote.NoteStage;
 import dev.raftd.server.repair.RepairNote;
+import dev.raftd.server.repair.RepairNote.NoteStage;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.RepairFiles;
 import dev.raftd.server.storage.StartRecord;
 import dev.raftd.server.storage.StorageException;
+import dev.raftd.server.storage.Verdicts;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +40,7 @@ final class RepairVolume {
                 note = null;
             }
             if (identity != null && note == null) {
-                return new Volume.Intact(identity, nextIncarnation(identity), DataDir.isMarkedRemoved(root));
+                return new Volume.Intact(identity, nextIncarnation(identity), DataDir.isMarkedRemoved(root), Verdicts.isDisputed(root));
             }
             if (identity == null && (note == null || note.stage() != NoteStage.SETTING_ASIDE)) {
                 DataDir.requireNothingStored(root);

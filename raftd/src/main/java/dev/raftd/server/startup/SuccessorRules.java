@@ -10,12 +10,13 @@ import dev.raftd.server.settings.DerivedIds;
 import dev.raftd.server.storage.Identity;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /// The stage of [StartPlan#of] for an empty founder at whose peer URL another cluster has had a member. With that cluster's token, it has
 /// lost its data. With another one, an operator may be replacing the cluster member by member.
 ///
-/// Silence never ends the wait, because the old members may only be restarting.
+/// Silence alone never ends the wait, because the old members may only be restarting.
 record SuccessorRules(StartSettings settings, StartPlan.AskSuccessors asked, Map<String, PeerState> peers) {
     StartPlan decide() throws LostDataException {
         ClusterConfig cluster = settings.cluster();
@@ -28,7 +29,9 @@ record SuccessorRules(StartSettings settings, StartPlan.AskSuccessors asked, Map
             throw LostDataException.stillExpected("the listed member at " + sameToken.getFirst() + " runs " + oldCluster + ", in which "
                     + MemberIds.member(asked.formerId()) + " has run at this peer URL", asked.formerId(), settings.dir());
         }
-        boolean hasOtherToken = asked.hasOtherToken() || !urls(isOld.and(peer -> peer.tokenHash() != 0)).isEmpty();
+        // the default proves nothing, because a running member with a numeric id no longer needs its token
+        Set<Long> unknown = Set.of(0L, DerivedIds.token(ClusterConfig.TOKEN_WITH_IDS));
+        boolean hasOtherToken = asked.hasOtherToken() || !urls(isOld.and(peer -> !unknown.contains(peer.tokenHash()))).isEmpty();
         int size = cluster.peers().size();
         // release 0.5.0 does not report its token, so a majority may have lost its data while a silent member has it
         int needed = hasOtherToken ? MajorityConfig.quorum(size) : size;

@@ -87,7 +87,7 @@ public final class RepairFiles {
     public void moveFromCopy(int copy) {
         try (Closeable _ = DataDir.lock(root); Closeable _ = DataDir.lock(root.directory(COPY + copy))) {
             Disk kept = root.directory(COPY + copy);
-            DataDirRewrite.keepAllButIdentity(kept, root);
+            DataDirRewrite.keepAllButIdentity(/* root= */ kept, /* kept= */ root);
             kept.directory(DataDir.WAL).sync();
             kept.directory(DataDir.SNAPSHOTS).sync();
             kept.sync();

@@ -60,6 +60,15 @@ public final class Verdicts {
         return exists(DISPUTE_PREFIX + Long.toUnsignedString(witness));
     }
 
+    /// Like [#isDisputedBy], for any witness and a directory that is not open.
+    public static boolean isDisputed(Disk root) {
+        try {
+            return root.directory(DataDir.WAL).list().stream().anyMatch(file -> file.name().startsWith(DISPUTE_PREFIX));
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot read " + root.path(DataDir.WAL));
+        }
+    }
+
     /// Stores that durably, like a verdict.
     public void storeDispute(long witness) {
         store(DISPUTE_PREFIX + Long.toUnsignedString(witness), "this member has served writes that the witness lacks");

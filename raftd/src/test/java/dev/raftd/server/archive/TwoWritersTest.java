@@ -96,12 +96,13 @@ final class TwoWritersTest extends ArchiverFixture {
         assertStaysOut(later);
     }
 
-    @Test
-    void aClusterThatReturnsAfterHoursDoesNotStopTheBackupOfItsSuccessor() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aClusterThatReturnsAfterHoursDoesNotStopTheBackupOfItsSuccessor(boolean hasKeptItsLeader) {
         Archiver successor = archiverOf(staging(true, true));
         var _ = run(successor);
         var _ = runAfter(Duration.ofMinutes(61), successor);
-        Archiver returned = archiverOf(leader.elect());
+        Archiver returned = hasKeptItsLeader ? archiver : archiverOf(leader.elect());
         runTogether(10, successor, returned);
         assertStaysOut(returned);
         assertWrites(successor);

@@ -133,10 +133,15 @@ class DisasterRulesTest {
 
     /// The archive has the revisions 12 to 31, and the newest log ends at entry 20.
     @ParameterizedTest
-    @CsvSource({"20, 11, t, true", "20, 12, t, false", "19, 11, t, false", "20, 11, parent, false"})
-    void aRollbackIsUndoneUnaskedOnlyIfNoKeyHasChangedSince(long applied, long revision, String written, boolean isReady) {
+    @CsvSource({"20, 11, t, true, true", "20, 12, t, true, false", "19, 11, t, true, false", "20, 11, parent, true, false",
+            "20, 11, t, false, false"})
+    void aRollbackIsUndoneUnaskedOnlyIfNoKeyHasChangedSince(long applied, long revision, String written, boolean allAnswer,
+            boolean isReady) {
         PeerState own = running("1", applied, 4);
         states.putAll(Map.of("http://a", own, "http://b", running("2", 20, 4)));
+        if (allAnswer) {
+            states.put("http://d", running("4", 19, 4));
+        }
         RecoveryAdvice advice = new DisasterRules(new RestoreScript(LAUNCH, Seat.of(LAUNCH, own.site(), states)), true, "/backup", ARCHIVE)
                 .advice(List.of(new LostRevisions("t", 12, 31, List.of("--timeline", "t"))),
                         new DisasterRules.AdvisingStore(applied, revision, Set.of(written)));

@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
@@ -74,7 +75,7 @@ final class ScrapedMember implements AutoCloseable {
             if (waits && waiting.writes() + waiting.reads() > 0) {
                 cluster.tick(1);
             }
-            Thread.yield();
+            LockSupport.parkNanos(100_000);
         }
         return answer.join();
     }

@@ -135,6 +135,21 @@ class SelfRepairTest {
     }
 
     @Test
+    void aMemberThatHasServedWritesBesideALoneWitnessOfARollbackRestarts() throws IOException {
+        try (DataDir dir = DataDir.open(disk, new Identity(2, CLUSTER))) {
+            Recovery.Recovered recovered = Recovery.open(dir, new LogConfig(4096, 1 << 20, 0, 0, 0));
+            recovered.verdicts().storeDispute(3);
+            recovered.log().close();
+            var _ = dir.start(20, 1);
+        }
+        Incarnation later = new Incarnation(20, 5, 9);
+        assertThat(round(Map.of(THREE, new PeerState(Phase.RUNNING, CLUSTER, List.of(), later, 0))))
+                .isEqualTo(new Admit(2, CLUSTER, Kind.CONTINUE));
+        assertThat(round(Map.of(THREE, new PeerState(Phase.RUNNING, CLUSTER, ledByOne(CLUSTER).members(), later, 0))))
+                .isNotInstanceOf(Admit.class);
+    }
+
+    @Test
     void foundingTakesTwoPhases() {
         assertThat(round(Map.of(ONE, waiting(Phase.EMPTY, CLUSTER), THREE, waiting(Phase.EMPTY, CLUSTER)))).isInstanceOf(Wait.class);
         assertThat(repair.state().phase()).isEqualTo(Phase.FOUNDING);

@@ -58,6 +58,7 @@ class SuccessorRulesTest {
     @Test
     void allMembersMustBeReplacedIfTheOldTokenIsUnknown() throws Exception {
         assertThat(waits(Map.of("b", SUCCESSOR, "c", OLD_WITHOUT_TOKEN))).isTrue();
+        assertThat(waits(Map.of("b", SUCCESSOR, "c", OLD.withTokenHash(DerivedIds.token(ClusterConfig.TOKEN_WITH_IDS))))).isTrue();
         assertThat(waits(Map.of("b", SUCCESSOR))).isTrue();
         assertThat(waits(Map.of("b", SUCCESSOR, "c", SUCCESSOR))).isFalse();
     }
