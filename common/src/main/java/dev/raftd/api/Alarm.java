@@ -16,4 +16,9 @@ public record Alarm(String code, String detail, String next, @Nullable String ki
     public Alarm(String code, String detail, String next) {
         this(code, detail, next, null, null);
     }
+
+    /// What a person reads. Members with different conditions can agree on that.
+    public Alarm withoutFacts() {
+        return new Alarm(code, detail, next);
+    }
 }

@@ -83,7 +83,7 @@ record Frame(List<MemberRow> rows, Map<TopView, UsagePanel> usage) {
     Map<Alarm, List<Long>> alarms() {
         Map<Alarm, List<Long>> alarms = new LinkedHashMap<>();
         answers().forEach(member -> member.alarms()
-                .forEach(alarm -> alarms.merge(alarm, List.of(member.self().id()),
+                .forEach(alarm -> alarms.merge(alarm.withoutFacts(), List.of(member.self().id()),
                         (a, b) -> Stream.concat(a.stream(), b.stream()).toList())));
         return alarms;
     }

@@ -146,7 +146,7 @@ public final class StatusView {
         Map<Alarm, List<String>> members = new LinkedHashMap<>();
         for (StatusResponse member : status.members()) {
             for (Alarm alarm : member.alarms()) {
-                members.computeIfAbsent(alarm, a -> new ArrayList<>()).add(Long.toUnsignedString(member.self().id()));
+                members.computeIfAbsent(alarm.withoutFacts(), a -> new ArrayList<>()).add(Long.toUnsignedString(member.self().id()));
             }
         }
         members.forEach((alarm, ids) -> out.line(Style.BAD, Printable.line("ALARM " + alarm.code() + " on member"

@@ -389,14 +389,15 @@ class CommandsTest {
         Alarm other = new Alarm("data_missing", "line\nbreak", "look");
         try (FakeMember leader = new FakeMember()) {
             Member[] members = {Samples.member(1, member.url(), false), Samples.member(2, leader.url(), true)};
-            leader.on("GET /v1/why?index=0", Samples.evidence(Samples.status(2, 2, 121, 121, differs), members));
+            Alarm withKind = new Alarm(differs.code(), differs.detail(), differs.next(), "stores_differ", null);
+            leader.on("GET /v1/why?index=0", Samples.evidence(Samples.status(2, 2, 121, 121, withKind), members));
             member.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 2, 120, 118, other, differs), members));
             Run run = run("status");
             assertThat(run.status()).isZero();
             assertThat(run.out().lines().skip(3).limit(3)).containsExactly("ALARM data_missing on member 1: line\\nbreak; look",
                     "ALARM state_differs on members 1, 2: member 3 differs; replace member 3", "");
             assertThat(run("status", "-o", "json").out())
-                    .contains("\"alarms\":[{\"code\":\"state_differs\",\"detail\":\"member 3 differs\",\"next\":\"replace member 3\"}]");
+                    .contains("{\"code\":\"state_differs\",\"detail\":\"member 3 differs\",\"next\":\"replace member 3\"}]");
         }
     }
 

@@ -243,6 +243,8 @@ final class RecoverCommand {
             if (RealDisk.treeBytes(copy) == 0) {
                 RealDisk.deleteTree(copy);
             }
+        } catch (IllegalArgumentException e) {
+            throw new UsageException("cannot bring back " + copy + ": " + e.getMessage());
         } catch (IOException e) {
             throw StorageException.of(e, "cannot bring back " + copy);
         }

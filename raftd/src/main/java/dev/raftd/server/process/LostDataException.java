@@ -71,6 +71,10 @@ public final class LostDataException extends Exception {
                 + " NEW=URL, or remove it and add a new one with a new id";
     }
 
+    public LostDataException withAdvice(String sentence) {
+        return new LostDataException(code, getMessage() + ". " + sentence);
+    }
+
     /// Whether the member had another directory, rather than a newer state of this one.
     public boolean isOtherDirectory() {
         return code.equals("data_missing");

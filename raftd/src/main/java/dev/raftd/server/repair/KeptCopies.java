@@ -77,6 +77,7 @@ public final class KeptCopies {
 
     /// Undoes [#setAside], and discards what an interrupted restore has left. Either of the two completes an interrupted move.
     ///
+    /// @throws IllegalArgumentException if the member has data, or the copy has none
     /// @throws StorageException LOCKED, NO_SPACE, NOT_WRITABLE, IO
     public static void bringBack(Disk root, int number) throws IOException {
         DataDirRewrite.lock(root).close();
@@ -85,10 +86,10 @@ public final class KeptCopies {
         RepairNote note = text == null ? null : RepairNote.decode(text);
         if (note == null || note.stage() != NoteStage.SETTING_ASIDE || note.copy() != number) {
             if (DataDirRewrite.hasData(root)) {
-                throw new IOException("the member has other data; first move that away with 'raftd recover set-aside'");
+                throw new IllegalArgumentException("the member has other data; first move that away with 'raftd recover set-aside'");
             }
             if (!files.hasCopy(number)) {
-                throw new IOException("it holds no data; choose another name from 'raftd recover copies'");
+                throw new IllegalArgumentException("it holds no data; choose another name from 'raftd recover copies'");
             }
             DataDirRewrite.discardUnfinished(root);
             files.writeNote(new RepairNote(NoteStage.SETTING_ASIDE, note == null ? 0 : note.clusterId(), 0, 0, number).encode());

@@ -27,7 +27,12 @@ record EntryRules(StartSettings settings, DirectoryFacts directory, @Nullable Me
     private static final Pattern LOCAL_URL = Pattern.compile("unixs?:.*|https?://(localhost|127[.\\d]+|\\[::1]):\\d+");
 
     StartPlan enter(Progress progress) throws UsageException, UnavailableException, RemovedException, LostDataException {
-        StartPlan plan = entry(progress);
+        StartPlan plan;
+        try {
+            plan = entry(progress);
+        } catch (LostDataException e) {
+            throw new FormerDataRules(settings, directory).withWayBack(e);
+        }
         Identity owner = directory.owner();
         AddressFiles.Note address = directory.lastRun().address();
         // nobody else can be at a URL on which this process may listen

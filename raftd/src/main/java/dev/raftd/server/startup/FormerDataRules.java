@@ -24,6 +24,15 @@ record FormerDataRules(StartSettings settings, DirectoryFacts directory) {
         }
     }
 
+    /// The directory may be empty only because an operator has set its data aside.
+    LostDataException withWayBack(LostDataException loss) {
+        FormerData former = directory.formerData();
+        return former == null || !loss.isOtherDirectory()
+                ? loss
+                : loss.withAdvice("If its data was set aside by mistake: "
+                        + PrintedCommand.join("raftd", "recover", "bring-back", settings.dir().toString(), former.name()));
+    }
+
     /// Completes the error of an interrupted restore.
     StorageException unfinished(StorageException fault) {
         return new StorageException(fault.code(), String.valueOf(fault.getMessage()), "Run that command again; " + otherWays());

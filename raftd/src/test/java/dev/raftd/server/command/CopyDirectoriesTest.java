@@ -2,6 +2,7 @@ package dev.raftd.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
@@ -73,7 +74,7 @@ final class CopyDirectoriesTest {
     @Test
     void bringsNothingBackOverOtherData() throws IOException {
         createMember();
-        assertThat(run("bring-back", COPY)).isNotZero();
+        assertThat(run("bring-back", COPY)).isEqualTo(ExitStatus.USAGE);
         assertThat(output).contains("has other data");
         assertThat(run("bring-back", "../" + COPY)).isNotZero();
         assertThat(dir.resolve(COPY + "/identity")).exists();

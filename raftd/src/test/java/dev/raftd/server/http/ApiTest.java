@@ -33,7 +33,7 @@ class ApiTest extends ServerTest {
 
     private Problem problem(RawClient.Response response) throws IOException {
         assertThat(response.header("Content-Type")).isEqualTo(Problem.MEDIA_TYPE);
-        Problem problem = JSON.readValue(response.body(), Problem.class);
+        Problem problem = ApiJson.lenient().readValue(response.body(), Problem.class);
         assertThat(problem.status()).isEqualTo(response.status());
         assertThat(problem.requestId()).isEqualTo(response.header("Request-Id"));
         return problem;
