@@ -101,6 +101,38 @@ final class SecondClusterIT {
     }
 
     @Test
+    void aLeftoverDoesNotRemoveAMemberOfAMajorityThatWasRolledBack() throws Exception {
+        List<Member> members = machines.found(urls);
+        List<Member> majority = members.subList(0, 2);
+        Member removed = members.get(1);
+        Member leftover = members.getLast();
+        members.forEach(Member::kill);
+        machines.shell("mkdir earlier && cp -a 'data 1' 'data 2' earlier");
+        for (Member member : members) {
+            member.start();
+        }
+        members.forEach(member -> machines.write(member, "lost" + member.id));
+        machines.shell("raftctl members remove m2 --yes -e " + leftover.clientUrl);
+        removed.awaitExit();
+        machines.write(leftover, "lost");
+
+        members.getFirst().kill();
+        leftover.kill();
+        machines.shell("rm -r 'data 1' 'data 2' && mv earlier/* .");
+        for (Member member : majority) {
+            member.start();
+        }
+        majority.forEach(member -> machines.write(member, "new" + member.id));
+        leftover.start();
+        machines.awaitWhy(List.of(removed), "second_cluster");
+        removed.kill();
+        removed.start();
+        majority.forEach(member -> machines.write(member, "later" + member.id));
+        machines.await("the alarm after the restart", () -> removed.get(Paths.STATUS).body().contains("second_cluster"));
+        machines.write(removed, "last");
+    }
+
+    @Test
     void aCopyIsNotImportedAgainAfterItsSwitch() throws Exception {
         Member source = machines.found(urls.subList(0, 1)).getFirst();
         Member copy = machines.start(1, machines.data(2), urls.subList(1, 2), "--follow=" + source.clientUrl);

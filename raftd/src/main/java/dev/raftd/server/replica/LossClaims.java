@@ -6,12 +6,16 @@ import dev.raftd.raft.Storage;
 import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.kv.MemberInfo;
 import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.repair.PeerState;
+import dev.raftd.server.reply.Result;
 import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.storage.Verdicts;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +57,8 @@ public final class LossClaims {
     private final Supplier<? extends Witnesses> witnesses;
     private final long lastIndexAtStart;
     private final CompletableFuture<Long> revisionAtStart;
+    /// By the witness of a removal.
+    private final Map<Long, CompletableFuture<Boolean>> membershipAfterClaim = new ConcurrentHashMap<>();
     /// When a second cluster last showed itself. Guarded by this, like the next field.
     private long seenTick;
     private long seenWitness;
@@ -89,8 +95,10 @@ public final class LossClaims {
         if (claim == Claim.REMOVAL && !revisionAtStart.isDone()) {
             return false;
         }
-        // every member of this member's own cluster may report its removal
-        Writes writes = claim == Claim.REMOVAL && !isAbsentVoter(witness) ? Writes.NONE : writes(witness, claim);
+        if (claim == Claim.REMOVAL && !isAbsentVoter(witness)) {
+            return acceptsRemoval(witness);
+        }
+        Writes writes = writes(witness, claim);
         if (writes != Writes.SOME) {
             return writes == Writes.NONE;
         }
@@ -102,6 +110,35 @@ public final class LossClaims {
         }
         secondClusterSeen(witness);
         return false;
+    }
+
+    /// Any member of this member's own cluster may report its removal. But if a linearizable read, begun after the claim, still finds this
+    /// member, then the removal belongs to a history that was rolled back.
+    private boolean acceptsRemoval(long witness) {
+        long leader = replica.leader();
+        if (replica.conditions().has(Effects.REMOVED) || leader == witness || writes(witness, Claim.LATER_START) == Writes.NONE) {
+            return true;
+        }
+        if (!verdicts.isDisputedBy(witness)) {
+            CompletableFuture<Boolean> isMember = membershipAfterClaim.computeIfAbsent(witness, _ -> readMembership());
+            if (!isMember.getNow(false)) {
+                return isMember.isDone() || leader == 0;
+            }
+            remember(witness);
+        }
+        secondClusterSeen(witness);
+        return false;
+    }
+
+    /// Whether a majority confirms that this member belongs to it.
+    private CompletableFuture<Boolean> readMembership() {
+        CompletableFuture<Boolean> isMember = new CompletableFuture<>();
+        replica.requests().read(false, result -> {
+            try (StoreView view = result instanceof Result.Ok<StoreView>(StoreView read) ? read : null) {
+                isMember.complete(view != null && view.membership().members().containsKey(self()));
+            }
+        });
+        return isMember;
     }
 
     /// A handshake has made the claim. Any client could send that, so it never stops a member that has served writes.

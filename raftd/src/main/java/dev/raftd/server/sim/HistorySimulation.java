@@ -89,11 +89,24 @@ final class HistorySimulation {
         List<SimDisk> copies = world.machines.stream().map(machine -> machine.disk().copy()).toList();
         world.machines.forEach(RepairMachine::restart);
         scene.recover();
-        List<RepairMachine> majority = leaveBehind(minority());
+        List<RepairMachine> leftovers = minority();
+        boolean undoesRemoval = random.percent(50);
+        if (undoesRemoval) {
+            remove(random.pick(except(leftovers)).id, leftovers);
+        }
+        List<RepairMachine> majority = leaveBehind(leftovers);
         majority.forEach(machine -> machine.replaceVolume(copies.get(world.machines.indexOf(machine))));
         serve(majority);
         meetLeftovers();
-        world.coverage.hit("majority rolled back");
+        world.coverage.hit(undoesRemoval ? "removal rolled back" : "majority rolled back");
+    }
+
+    private void remove(long id, List<RepairMachine> witnesses) {
+        scene.await("a removal", () -> {
+            world.running().stream().filter(member -> member.replica.view().leads())
+                    .forEach(leader -> leader.replica.requests().change(new MemberChange.Remove(id), false, _ -> {}));
+            return witnesses.stream().map(RepairMachine::member).allMatch(member -> member != null && member.isRemovedDurably(id));
+        });
     }
 
     /// The leftovers have the only data, so the empty cluster must not serve.

@@ -53,7 +53,7 @@ public final class Verdicts {
         return read(kind) != null;
     }
 
-    /// Whether this member has served writes, although that witness knows a later start of its directory.
+    /// Whether this member has served writes, although that witness knows a later start of its directory, or its removal.
     ///
     /// @throws StorageException if the directory cannot be listed
     public boolean isDisputedBy(long witness) {
