@@ -235,7 +235,9 @@ final class StateDiffersIT {
         assertThat(status.status()).as(status.err()).isZero();
         assertThat(status.out()).contains("ALARM state_differs on members 1, 2, 3: since index " + index + " ");
         assertThat(wrong.get(Paths.METRICS).body()).contains("raftd_alarm{code=\"state_differs\"} 1");
-        assertThat(wrong.output().lines().filter(line -> line.contains("alarm state_differs"))).as("it is logged once").hasSize(1);
+        // while only one peer has answered, the member may also log a difference without a majority
+        assertThat(wrong.output().lines().filter(line -> line.contains("alarm state_differs") && !line.contains("no majority agrees")))
+                .as("the verdict is logged once").hasSize(1);
     }
 
     private static void checkServing(RealCluster cluster, Member wrong) throws Exception {
