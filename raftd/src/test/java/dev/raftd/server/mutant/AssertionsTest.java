@@ -62,7 +62,7 @@ final class AssertionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"archive/Archiver | claim.register(); | dev.raftd.InvariantError",
+    @CsvSource(delimiter = '|', value = {"archive/Archiver | claim.register(environment.placeNames()); | dev.raftd.InvariantError",
             "upkeep/TaskTable | private void checkPeerPort() { | dev.raftd.InvariantError",
             "Raftd | void serve() { | IllegalStateException", "Raftd | void serve() { | StackOverflowError"})
     void theProcessExitsWithTheReason(String type, String place, String thrown, @TempDir Path dir) throws Exception {
