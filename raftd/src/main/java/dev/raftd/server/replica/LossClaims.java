@@ -2,6 +2,7 @@ package dev.raftd.server.replica;
 
 import dev.raftd.condition.Effects;
 import dev.raftd.condition.MemberCondition;
+import dev.raftd.quorum.MajorityConfig;
 import dev.raftd.raft.Storage;
 import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.kv.MemberInfo;
@@ -13,7 +14,9 @@ import dev.raftd.server.reply.Result;
 import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.storage.Verdicts;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -57,6 +60,7 @@ public final class LossClaims {
     private final Supplier<? extends Witnesses> witnesses;
     private final long lastIndexAtStart;
     private final CompletableFuture<Long> revisionAtStart;
+    private final Set<Long> witnessesOfRemoval = ConcurrentHashMap.newKeySet();
     /// By the witness of a removal.
     private final Map<Long, CompletableFuture<Boolean>> membershipAfterClaim = new ConcurrentHashMap<>();
     /// When a second cluster last showed itself. Guarded by this, like the next field.
@@ -92,11 +96,14 @@ public final class LossClaims {
 
     /// Whether this member must stop, because a configured peer has rejected its handshake. If not, the peer repeats its claim. Blocks.
     public boolean mustStop(long witness, Claim claim) {
-        if (claim == Claim.REMOVAL && !revisionAtStart.isDone()) {
-            return false;
-        }
-        if (claim == Claim.REMOVAL && !isAbsentVoter(witness)) {
-            return acceptsRemoval(witness);
+        if (claim == Claim.REMOVAL) {
+            if (!revisionAtStart.isDone()) {
+                return false;
+            }
+            witnessesOfRemoval.add(witness);
+            if (!isAbsentVoter(witness) || !canHaveMajority()) {
+                return acceptsRemoval(witness);
+            }
         }
         Writes writes = writes(witness, claim);
         if (writes != Writes.SOME) {
@@ -182,6 +189,12 @@ public final class LossClaims {
         MemberView view = replica.view();
         MemberInfo member = view.store().members().get(peer);
         return !replica.conditions().has(Effects.REMOVED) && member != null && member.clientUrls() == null && view.isVoter(peer);
+    }
+
+    /// Whether a majority remains without the witnesses of a removal. If not, they only seem absent, because this data is an early copy.
+    private boolean canHaveMajority() {
+        List<Long> voters = replica.view().conf().voters();
+        return voters.stream().filter(voter -> !witnessesOfRemoval.contains(voter)).count() >= MajorityConfig.quorum(voters.size());
     }
 
     /// If so, the witness belongs to this member's own majority. Both sides are asked, because a paused witness remembers its old leader.

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.raftd.condition.Effects;
 import dev.raftd.server.membership.MemberChange;
+import dev.raftd.server.process.ExitReason;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -39,11 +40,12 @@ final class HistorySimulation {
     }
 
     private void play() {
-        switch (random.below(6)) {
+        switch (random.below(7)) {
             case 0 -> startStaleCopy();
             case 1, 2 -> foundAgain();
             case 3 -> rollBackMajority();
             case 4 -> foundAgainWithoutWrites();
+            case 5 -> startEarlyCopyAfterRemoval();
             default -> foundAgainAlone();
         }
     }
@@ -67,6 +69,26 @@ final class HistorySimulation {
         scene.disturb(List.of());
         scene.recover();
         world.coverage.hit("original after a stale copy");
+    }
+
+    /// The copy is from the first election, so it has never seen the other voters run.
+    private void startEarlyCopyAfterRemoval() {
+        scene.write();
+        world.machines.forEach(RepairMachine::start);
+        world.events.run(world.events.nowNanos() + 60 * SECOND,
+                () -> world.running().stream().noneMatch(member -> member.replica.view().leads()));
+        scene.pass(random.scaled(1, SECOND / 20));
+        RepairMember victim = random.pick(world.running());
+        SimDisk copy = victim.machine.disk().copy();
+        scene.recover();
+        remove(victim.id, except(List.of(victim.machine)));
+        victim.machine.replaceVolume(copy);
+        victim.machine.lastExit = null;
+        victim.machine.start();
+        scene.pass(5 * SECOND);
+        ExitReason exit = victim.machine.lastExit;
+        check(exit != null && exit.code().equals("member_removed"), "REFUSES", "an early copy of a removed member runs");
+        world.coverage.hit("early copy of a removed member");
     }
 
     private void foundAgain() {

@@ -14,6 +14,7 @@ class HistorySimulationTest {
         SeedRun.Summary summary = new SeedRun(1, SEEDS, HistorySimulation::run, () -> true, _ -> {}).run(2);
         assertThat(summary.violations()).extracting(result -> "seed " + result.seed() + ": " + result.violation()).isEmpty();
         assertThat(summary.coverage()).containsKeys("original after a stale copy", "founded again", "majority rolled back",
-                "removal rolled back", "empty cluster stopped", "empty single member refuses", "founded again alone");
+                "removal rolled back", "empty cluster stopped", "empty single member refuses", "founded again alone",
+                "early copy of a removed member");
     }
 }
