@@ -107,9 +107,4 @@ record PeerView(MemberConfig config, Replica replica, FatalHandler exit, Supplie
     public void duplicated(long reportedBy) {
         keeper.haltAsDuplicate(MemberIds.member(reportedBy) + " has found " + MemberIds.member(config.id()) + " running elsewhere");
     }
-
-    @Override
-    public void duplicateSeen(long member, String detail) {
-        keeper.duplicateSeen(member, detail);
-    }
 }

@@ -57,6 +57,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -196,6 +197,10 @@ final class RepairMember implements Transport, KeeperView {
         ExitReason reason = ExitReason.of(cause);
         boolean isClone = reason.code().equals(CauseCode.DUPLICATE_MEMBER.toString());
         RepairWorld.check(!isClone || world.clones.contains(machine), "NOT_DISPLACED", machine.name + " takes itself for a clone");
+        if (isClone) {
+            peerUrls.values().forEach(url -> world.send(machine, url, to -> Optional.ofNullable(to.member())
+                    .ifPresent(peer -> to.run(() -> peer.duplicateSeen(id, reason.message())))));
+        }
         if (isClone || cause instanceof DirectoryReturnedException
                 || (reason.exitStatus() == ExitStatus.CORRUPT && hasAlarm(CauseCode.DIRECTORY_LOST))) {
             machine.exit(reason);

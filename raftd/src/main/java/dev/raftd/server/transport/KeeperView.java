@@ -27,6 +27,11 @@ public interface KeeperView extends ClusterView {
     }
 
     @Override
+    default void duplicateSeen(long member, String detail) {
+        keeper().duplicateSeen(member, detail);
+    }
+
+    @Override
     default long lastIndexAtStart() {
         return keeper().claims().lastIndexAtStart();
     }

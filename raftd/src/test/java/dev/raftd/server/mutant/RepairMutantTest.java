@@ -107,12 +107,12 @@ class RepairMutantTest {
             Map.entry("foundsAlthoughAdded", new Expected("SECOND_CLUSTER", 4)),
             Map.entry("foundsBesideDataThatWasSetAside", new Expected("ID_REUSED", 12)),
             Map.entry("takesSilenceForAReplacement", new Expected("ID_REUSED", 88)),
-            Map.entry("foundsWhileTheOldClusterRuns", new Expected("ID_REUSED", 8)),
+            Map.entry("foundsWhileTheOldClusterRuns", new Expected("WAITS", 8)),
             Map.entry("acceptsAClone", new Expected("NOT_DISPLACED", 28)),
             Map.entry("answersOnlyAtStoredUrls", new Expected("RECOVERY", 1)),
             Map.entry("regroupsUnasked", new Expected("KNOWS_ITS_PLACE", 1)),
             Map.entry("staysOutOfServiceAfterTheReturn", new Expected("CONDITION_ENDS", 1)),
-            Map.entry("reportsACloneAsItsOwnFault", new Expected("OWN_FAULT", 1)),
+            Map.entry("reportsACloneAsItsOwnFault", new Expected("OWN_FAULT", 14)),
             Map.entry("overlooksALostDirectory", new Expected("OWN_DIRECTORY", 3)));
 
     /// Returns the violated invariant of a seed, or an empty string. Its interface uses only JDK types, which all class loaders share.
