@@ -6,6 +6,7 @@ import static dev.raftd.server.sim.RepairWorld.check;
 import dev.raftd.api.FollowStatus;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.Requester;
+import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.replica.CommandResult;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
@@ -112,6 +113,15 @@ final class CopyScene {
         world.machines.forEach(machine -> machine.disk().crashAt(Long.MAX_VALUE));
         world.machines.forEach(RepairMachine::start);
         await("RECOVERY", world::isWhole);
+    }
+
+    /// A linearizable read as the gate does it: first the copy's own ReadIndex, then the source's revision.
+    static void read(RepairMember member, Reply<StoreView> reply) {
+        member.replica.requests().read(false, reply.after(view -> {
+            view.close();
+            member.driver().read(reply);
+        }));
+        member.machine.run(member::work);
     }
 
     static void propose(RepairMember member, Command command) {

@@ -110,7 +110,7 @@ public final class FollowSimulation {
     private void read(RepairMember member) {
         SourceHistory history = source.history();
         long completed = history.revision();
-        member.driver().read(result -> {
+        CopyScene.read(member, result -> {
             if (result instanceof Result.Ok<StoreView>(StoreView view)) {
                 try (view) {
                     world.coverage.hit("read served");

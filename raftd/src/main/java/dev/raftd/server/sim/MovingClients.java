@@ -166,22 +166,15 @@ final class MovingClients {
         return promisedNanos.getOrDefault(lease, 0L) > now();
     }
 
-    /// As the gate does it.
     private void read(RepairMember member) {
         long completed = acknowledgedRevision;
-        member.replica.requests().read(false, confirmed -> {
-            if (confirmed instanceof Result.Ok<StoreView>(StoreView view)) {
-                view.close();
-                member.driver().read(result -> {
-                    if (result instanceof Result.Ok<StoreView>(StoreView current)) {
-                        try (current) {
-                            check(current.revision() >= completed, "FRESH_READ", "a read misses revision " + completed);
-                        }
-                    }
-                });
+        CopyScene.read(member, result -> {
+            if (result instanceof Result.Ok<StoreView>(StoreView current)) {
+                try (current) {
+                    check(current.revision() >= completed, "FRESH_READ", "a read misses revision " + completed);
+                }
             }
         });
-        member.machine.run(member::work);
     }
 
     /// Call it with the state of any member that has switched.

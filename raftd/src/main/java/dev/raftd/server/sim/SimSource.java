@@ -59,7 +59,7 @@ final class SimSource implements SourceMember.Dialer {
     private final Map<String, MemberCondition> conditions = new TreeMap<>();
     /// Changes whenever the watches of a member end or hang.
     private final Map<String, Integer> epochs = new TreeMap<>();
-    /// The member that serves the newest watch.
+    /// The member whose watch was last active. A former leader may open one late, and cancel it at once.
     private String watchedUrl = "";
     private final RepairWorld world;
     private final SeededRandom random;
@@ -271,7 +271,6 @@ final class SimSource implements SourceMember.Dialer {
         SimWatch(String url, long first) {
             this.url = url;
             this.first = first;
-            watchedUrl = url;
             epoch = epochs.getOrDefault(url, 0);
             next = first;
         }
@@ -285,6 +284,7 @@ final class SimSource implements SourceMember.Dialer {
                     world.coverage.hit(hangs ? "silent watch cancelled" : "watch broken");
                     throw new SourceException(SourceFault.UNREACHABLE, url + " has ended the watch");
                 }
+                watchedUrl = url;
                 if (!isCreated) {
                     isCreated = true;
                     return new SourceMember.Response(List.of(), false, 0);

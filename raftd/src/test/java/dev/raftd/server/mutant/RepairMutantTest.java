@@ -63,7 +63,7 @@ class RepairMutantTest {
             Map.entry("keepsOldParts", new Expected("NEEDLESS_STOP", 2)),
             Map.entry("expiresOnTheCopy", new Expected("SAME_KEYS", 1)),
             Map.entry("addsNoPlaceholder", new Expected("LEASE_OF_KEY", 1)),
-            Map.entry("removesALeaseWithKeys", new Expected("LEASE_OF_KEY", 18)),
+            Map.entry("removesALeaseWithKeys", new Expected("LEASE_OF_KEY", 23)),
             Map.entry("readsWithoutWaiting", new Expected("FRESH_READ", 1)),
             Map.entry("trustsAnOldContact", new Expected("TRUE_LAG", 1)),
             Map.entry("stopsForOneForeignUrl", new Expected("NEEDLESS_STOP", 1)),
@@ -79,9 +79,9 @@ class RepairMutantTest {
             Map.entry("takesOverWithoutAFence", new Expected("ONE_WRITER", 64)),
             Map.entry("ignoresAnotherFence", new Expected("ONE_WRITER", 25)),
             Map.entry("trustsOneMember", new Expected("COMPLETE", 1)),
-            Map.entry("skipsTheLastLeases", new Expected("COMPLETE", 5)),
-            Map.entry("skipsTheLastCompaction", new Expected("COMPLETE", 5)),
-            Map.entry("clearsTheFenceBeforeTheAbort", new Expected("ONE_WRITER", 23)),
+            Map.entry("skipsTheLastLeases", new Expected("COMPLETE", 8)),
+            Map.entry("skipsTheLastCompaction", new Expected("COMPLETE", 6)),
+            Map.entry("clearsTheFenceBeforeTheAbort", new Expected("ONE_WRITER", 31)),
             Map.entry("clearsEveryOwnFence", new Expected("ONE_WRITER", 1)),
             Map.entry("overlooksALateFence", new Expected("UNDONE", 22)),
             Map.entry("waitsForTheOldLeader", new Expected("UNDONE", 22)),
@@ -93,7 +93,7 @@ class RepairMutantTest {
             Map.entry("takesSilenceForAStop", new Expected("LEASE_KEPT", 31)),
             Map.entry("finishesWithoutNewTime", new Expected("LEASE_KEPT", 8)),
             Map.entry("trustsAListedFence", new Expected("FENCED_AGAIN", 16)),
-            Map.entry("ignoresNewUsers", new Expected("COMPLETE", 41)));
+            Map.entry("ignoresNewUsers", new Expected("COMPLETE", 53)));
 
     private static final Map<String, Expected> EXPECTED_OF_STARTS = Map.ofEntries(
             Map.entry("foundsAgainOnAnEmptyVolume", new Expected("ID_REUSED", 48)),
