@@ -108,6 +108,12 @@ public final class Member implements AutoCloseable {
         RealCluster.await("member " + id + " to start or exit", () -> !isRunning() || hasStarted(), this::output);
     }
 
+    /// Like [#awaitStartOrExit], but also returns if the member waits for an old cluster to end.
+    public void awaitEndOfStart() {
+        RealCluster.await("member " + id + " to start, exit or wait",
+                () -> !isRunning() || hasStarted() || newOutput().contains("waits to found"), this::output);
+    }
+
     /// Whether the process is running and has finished its start.
     public boolean hasStarted() throws IOException {
         return isRunning() && newOutput().contains(" ready: ");

@@ -122,7 +122,7 @@ final class StartFaults {
         victim.kill();
         Member wrong = victim.member.withCommand(change, environment);
         wrong.start();
-        wrong.awaitStartOrExit();
+        wrong.awaitEndOfStart();
         return () -> {
             wrong.close();
             victim.start();
