@@ -47,6 +47,14 @@ public final class LossClaims {
         UNKNOWN
     }
 
+    /// What a linearizable read says about this member.
+    private enum Membership {
+        MEMBER,
+        REMOVED,
+        READING,
+        READ_FAILED
+    }
+
     public interface Witnesses {
         /// What a peer, or this member itself, knows about a member; null without an answer. Blocks.
         @Nullable
@@ -62,7 +70,7 @@ public final class LossClaims {
     private final CompletableFuture<Long> revisionAtStart;
     private final Set<Long> witnessesOfRemoval = ConcurrentHashMap.newKeySet();
     /// By the witness of a removal.
-    private final Map<Long, CompletableFuture<Boolean>> membershipAfterClaim = new ConcurrentHashMap<>();
+    private final Map<Long, CompletableFuture<Membership>> membershipAfterClaim = new ConcurrentHashMap<>();
     /// When a second cluster last showed itself. Guarded by this, like the next field.
     private long seenTick;
     private long seenWitness;
@@ -127,25 +135,35 @@ public final class LossClaims {
             return true;
         }
         if (!verdicts.isDisputedBy(witness)) {
-            CompletableFuture<Boolean> isMember = membershipAfterClaim.computeIfAbsent(witness, _ -> readMembership());
-            if (!isMember.getNow(false)) {
-                return isMember.isDone() || leader == 0;
+            switch (membershipAfterClaim.computeIfAbsent(witness, _ -> readMembership()).getNow(Membership.READING)) {
+                case MEMBER -> remember(witness);
+                case REMOVED -> {
+                    return true;
+                }
+                case READING -> {
+                    return leader == 0 && !canHaveMajority();
+                }
+                case READ_FAILED -> {
+                    // the next claim reads again; no leader talks to a member that was really removed
+                    membershipAfterClaim.remove(witness);
+                    return leader == 0 || !replica.processor.isActive(leader);
+                }
             }
-            remember(witness);
         }
         secondClusterSeen(witness);
         return false;
     }
 
-    /// Whether a majority confirms that this member belongs to it.
-    private CompletableFuture<Boolean> readMembership() {
-        CompletableFuture<Boolean> isMember = new CompletableFuture<>();
+    private CompletableFuture<Membership> readMembership() {
+        CompletableFuture<Membership> membership = new CompletableFuture<>();
         replica.requests().read(false, result -> {
             try (StoreView view = result instanceof Result.Ok<StoreView>(StoreView read) ? read : null) {
-                isMember.complete(view != null && view.membership().members().containsKey(self()));
+                membership.complete(view == null
+                        ? Membership.READ_FAILED
+                        : view.membership().members().containsKey(self()) ? Membership.MEMBER : Membership.REMOVED);
             }
         });
-        return isMember;
+        return membership;
     }
 
     /// A handshake has made the claim. Any client could send that, so it never stops a member that has served writes.
