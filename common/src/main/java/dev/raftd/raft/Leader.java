@@ -2,6 +2,8 @@ package dev.raftd.raft;
 
 import dev.raftd.Invariant;
 import dev.raftd.confchange.ConfChangeException;
+import dev.raftd.quorum.Vote;
+import dev.raftd.quorum.VoteResult;
 import dev.raftd.raft.StepResult.Appended;
 import dev.raftd.raft.StepResult.Refusal;
 import dev.raftd.raft.StepResult.Refused;
@@ -475,6 +477,10 @@ final class Leader implements Role {
     }
 
     private void confirm(Message request) {
+        if (isConfirmedBySender(request)) {
+            answer(request, raftLog.committed());
+            return;
+        }
         switch (raft.config.readOnlyOption()) {
             case LEASE_BASED -> answer(request, raftLog.committed());
             case SAFE -> {
@@ -484,6 +490,13 @@ final class Leader implements Role {
                 answerConfirmed();
             }
         }
+    }
+
+    /// A sender may put its own term into `logTerm`. It was then in that term after its reads had arrived, which is all that its response to
+    /// a heartbeat would prove. The core reads this field but does not write it, so its messages stay those of etcd.
+    private boolean isConfirmedBySender(Message request) {
+        return request.logTerm() == raft.term && raft.tracker.config().voters()
+                .voteResult(id -> id == raft.id || id == request.from() ? Vote.GRANTED : Vote.MISSING) == VoteResult.WON;
     }
 
     private void answerConfirmed() {

@@ -523,7 +523,8 @@ final class ReadyProcessor implements ReadyHandler {
     private List<Message> dispatch(List<Message> messages) {
         List<Message> toApply = new ArrayList<>();
         List<Message> delayed = new ArrayList<>();
-        for (Message m : messages) {
+        for (Message original : messages) {
+            Message m = withTermOfReader(original);
             if (m.to() == LocalNodes.APPEND_THREAD) {
                 storage.writer.enqueue(m);
             } else if (m.to() == LocalNodes.APPLY_THREAD) {
@@ -540,6 +541,11 @@ final class ReadyProcessor implements ReadyHandler {
             storage.writer.enqueueResponses(delayed);
         }
         return toApply;
+    }
+
+    /// Lets the leader count this member's own ReadIndex request as a confirmation. With three voters, it then needs no heartbeats.
+    private Message withTermOfReader(Message m) {
+        return m.type() == MessageType.MSG_READ_INDEX && m.from() == self ? m.toBuilder().logTerm(raft.basicStatus().term()).build() : m;
     }
 
     private void measureCommits(Ready ready) {
