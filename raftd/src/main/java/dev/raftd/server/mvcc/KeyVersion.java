@@ -82,7 +82,7 @@ public final class KeyVersion {
         Invariant.check(!isOnDisk(), "the value of revision %d is on disk already", modRevision());
         ValuePlace place = ValuePlace.of(file, offset, array, valueOffset(), valueSize());
         byte[] indexed = put(array, HEADER_BYTES, keySize(), place, metadata()).array;
-        in.cache().put(indexed, array);
+        in.cache().putWritten(indexed, array);
         return new KeyVersion(indexed, in);
     }
 

@@ -15,30 +15,53 @@ public final class ValueCache {
     private static final int VALUE_DIVISOR = 4;
     /// About as many values as the cache holds.
     private static final int OFFERS_REMEMBERED = 1024;
+    /// The values that were just written take this fraction of the cache.
+    private static final int WRITTEN_DIVISOR = 8;
 
-    private final long bytesMax;
-    /// From the array in the index, by identity, to the array with the value. Least recently used first.
-    private final Map<Object, byte[]> loaded = new LinkedHashMap<>(16, 0.75f, true);
+    private final Part frequent;
+    private final Part written;
     /// The fingerprints of recently offered versions. A new one replaces the one in its slot.
     private final long[] offered = new long[OFFERS_REMEMBERED];
-    private long bytes;
+
+    private static final class Part {
+        private final long bytesMax;
+        /// From the array in the index, by identity, to the array with the value. Least recently used first.
+        private final Map<Object, byte[]> loaded = new LinkedHashMap<>(16, 0.75f, true);
+        private long bytes;
+
+        Part(long bytesMax) {
+            this.bytesMax = bytesMax;
+        }
+
+        void put(byte[] indexed, byte[] withValue) {
+            if (size(withValue) > bytesMax / VALUE_DIVISOR || loaded.putIfAbsent(indexed, withValue) != null) {
+                return;
+            }
+            bytes += size(withValue);
+            for (Iterator<byte[]> oldest = loaded.values().iterator(); bytes > bytesMax; oldest.remove()) {
+                bytes -= size(oldest.next());
+            }
+        }
+    }
 
     public ValueCache(long bytesMax) {
-        this.bytesMax = bytesMax;
+        written = new Part(bytesMax / WRITTEN_DIVISOR);
+        frequent = new Part(bytesMax - written.bytesMax);
     }
 
     synchronized byte @Nullable [] get(byte[] indexed) {
-        return loaded.get(indexed);
+        byte[] withValue = frequent.loaded.get(indexed);
+        return withValue == null ? written.loaded.get(indexed) : withValue;
     }
 
     synchronized void put(byte[] indexed, byte[] withValue) {
-        if (size(withValue) > bytesMax / VALUE_DIVISOR || loaded.putIfAbsent(indexed, withValue) != null) {
-            return;
-        }
-        bytes += size(withValue);
-        for (Iterator<byte[]> oldest = loaded.values().iterator(); bytes > bytesMax; oldest.remove()) {
-            bytes -= size(oldest.next());
-        }
+        frequent.put(indexed, withValue);
+    }
+
+    /// Keeps a new value until the watches have usually reported it. If it stayed longer, writes would displace the frequent values, and
+    /// every value would reach the old generation of the heap.
+    synchronized void putWritten(byte[] indexed, byte[] withValue) {
+        written.put(indexed, withValue);
     }
 
     /// Keeps a value only if it was offered recently, like TinyLFU's doorkeeper. Otherwise, reads all over a large store would displace
@@ -58,6 +81,6 @@ public final class ValueCache {
     }
 
     public synchronized long bytes() {
-        return bytes;
+        return frequent.bytes + written.bytes;
     }
 }

@@ -10,8 +10,10 @@ import java.util.function.LongSupplier;
 /// G1 also keeps a fixed share of the heap free, which would be gigabytes for a large store. This class lowers that share as the store grows.
 public final class CollectionTrigger implements Runnable {
     static final long PERIOD_MILLIS = 250;
-    /// The old generation may grow by this size, or by 1/GROWTH_DIVISOR of the live data if that is more.
-    private static final long GROWTH_BYTES = 128L << 20;
+    /// The old generation may grow by 1/SMALL_GROWTH_DIVISOR of the live data within these limits, or by 1/GROWTH_DIVISOR if that is more.
+    private static final long GROWTH_BYTES_LOW = 24L << 20;
+    private static final long GROWTH_BYTES_HIGH = 128L << 20;
+    private static final int SMALL_GROWTH_DIVISOR = 4;
     private static final int GROWTH_DIVISOR = 12;
     /// Limits on the free part of the heap after a collection. Lower limits would make G1 shrink and grow the heap constantly.
     private static final long FREE_BYTES_LOW = 128L << 20;
@@ -50,8 +52,9 @@ public final class CollectionTrigger implements Runnable {
     public void run() {
         long usedBytes = oldBytes.getAsLong();
         liveBytes = Math.min(liveBytes, usedBytes);
+        long smallGrowthBytes = Math.clamp(liveBytes / SMALL_GROWTH_DIVISOR, GROWTH_BYTES_LOW, GROWTH_BYTES_HIGH);
         // a small heap needs room for the objects that are created during the collection
-        long growthBytesMax = Math.min(Math.max(GROWTH_BYTES, liveBytes / GROWTH_DIVISOR), (heapBytesMax - liveBytes) / 3);
+        long growthBytesMax = Math.min(Math.max(smallGrowthBytes, liveBytes / GROWTH_DIVISOR), (heapBytesMax - liveBytes) / 3);
         if (usedBytes - liveBytes > growthBytesMax) {
             collection.run();
             liveBytes = oldBytes.getAsLong();

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ValueCacheTest {
-    private final ValueCache cache = new ValueCache(4_000);
+    private final ValueCache cache = new ValueCache(4_600);
 
     @Test
     void theLeastRecentlyUsedValueLeavesFirst() {
@@ -36,6 +36,16 @@ class ValueCacheTest {
             cache.offer(new byte[1], fingerprint, new byte[900]);
         }
         assertThat(cache.get(frequent)).isNotNull();
+    }
+
+    @Test
+    void writtenValuesStayBrieflyAndDoNotDisplaceOthers() {
+        byte[] frequent = new byte[1];
+        cache.put(frequent, new byte[900]);
+        List<byte[]> versions = Stream.generate(() -> new byte[1]).limit(100).toList();
+        versions.forEach(version -> cache.putWritten(version, new byte[64]));
+        assertThat(cache.get(frequent)).isNotNull();
+        assertThat(versions.stream().filter(version -> cache.get(version) != null)).containsExactlyElementsOf(versions.subList(96, 100));
     }
 
     @Test

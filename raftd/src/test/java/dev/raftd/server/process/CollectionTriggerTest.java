@@ -22,7 +22,7 @@ class CollectionTriggerTest {
 
     @Test
     void aHeapThatDoesNotGrowIsNotCollectedAgain() {
-        assertThat(collections(8_000, 100, 1_000, 1_000, 1_000)).containsExactly(1_000L);
+        assertThat(collections(8_000, 20, 1_000, 1_000, 1_000)).containsExactly(1_000L);
     }
 
     @Test
@@ -37,8 +37,16 @@ class CollectionTriggerTest {
     }
 
     @Test
+    void theGarbageOfASmallStoreIsCollectedSooner() {
+        oldMebibytes = 60;
+        assertThat(collections(8_000, 80, 90, 60, 80, 90)).containsExactly(90L, 90L);
+        oldMebibytes = 200;
+        assertThat(collections(8_000, 240, 260)).containsExactly(260L);
+    }
+
+    @Test
     void aSmallHeapIsCollectedBeforeItIsFull() {
-        assertThat(collections(96, 30, 36, 50, 60)).containsExactly(36L, 60L);
+        assertThat(collections(60, 18, 22, 30, 36)).containsExactly(22L, 36L);
     }
 
     @Test
