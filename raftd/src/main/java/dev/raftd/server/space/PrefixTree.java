@@ -74,6 +74,11 @@ final class PrefixTree {
         return root;
     }
 
+    /// The number of prefixes and keys that the last [#build] has measured.
+    int measured() {
+        return measured;
+    }
+
     private static boolean isListed(Branch child, Branch parent, Branch root) {
         return child.size.bytes() > 0 && !child.prefix.equals(parent.prefix)
                 && (!child.keys.isSingle() || 100 * child.size.bytes() >= KEY_PERCENT_MIN * root.size.bytes());

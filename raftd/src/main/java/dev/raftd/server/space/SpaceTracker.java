@@ -31,6 +31,8 @@ public final class SpaceTracker {
     private static final int REPORT_STEPS = 1_000;
     private static final int REPORT_MEASURED_MAX = 10_000;
     private static final long PROFILE_MILLIS = 10_000;
+    /// The profile of a changing store is renewed sooner, as far as it is cheap.
+    private static final long PAUSE_MILLIS_PER_PREFIX = 20;
     private static final int PREFIXES_MAX = 3;
     private static final long COMPACTION_REPORT_MILLIS = 600_000;
 
@@ -46,6 +48,7 @@ public final class SpaceTracker {
     private final FillForecast forecast = new FillForecast();
     private final ExpiryBursts bursts = new ExpiryBursts();
     private long profiledBytes;
+    private long pauseMillis;
     private volatile Timeline<SizeProfile> profiles = new Timeline<>(2);
     private volatile long sampledMillis;
     private volatile @Nullable SpaceTrend trend;
@@ -83,8 +86,12 @@ public final class SpaceTracker {
         SpaceTrend previous = trend;
         List<PrefixSpace> largest;
         Growth growth;
-        if (previous == null || outlook.forecast().fullInMillis() >= 0 || isProfileDue(nowMillis, store.usage().bytes())) {
-            Branch root = new PrefixTree(store.sizes(), ALL_KEYS).build(Bytes.EMPTY, PROFILE_EFFORT);
+        boolean isFilling = outlook.forecast().fullInMillis() >= 0;
+        if (previous == null || isFilling != (previous.forecast().fullInMillis() >= 0) || (state.full == null) != (previous.full() == null)
+                || isProfileDue(nowMillis, store.usage().bytes(), isFilling)) {
+            PrefixTree tree = new PrefixTree(store.sizes(), ALL_KEYS);
+            Branch root = tree.build(Bytes.EMPTY, PROFILE_EFFORT);
+            pauseMillis = tree.measured() * PAUSE_MILLIS_PER_PREFIX;
             profiles = profiles.plus(nowMillis, new SizeProfile(store.sizes(), root));
             profiledBytes = store.usage().bytes();
             Point<SizeProfile> start = profiles.nearest(nowMillis - outlook.periodMillis());
@@ -101,8 +108,10 @@ public final class SpaceTracker {
                 bursts.sample(nowMillis, state.expired, state.leases, state.hasLeader));
     }
 
-    private boolean isProfileDue(long nowMillis, long bytes) {
-        return nowMillis - profiles.points().getLast().millis() >= PROFILE_MILLIS || 100 * Math.abs(bytes - profiledBytes) > profiledBytes;
+    private boolean isProfileDue(long nowMillis, long bytes, boolean isFilling) {
+        long ageMillis = nowMillis - profiles.points().getLast().millis();
+        boolean isOutdated = isFilling || 100 * Math.abs(bytes - profiledBytes) > profiledBytes;
+        return ageMillis >= PROFILE_MILLIS || (isOutdated && ageMillis >= pauseMillis);
     }
 
     /// The prefixes with the highest measure. `/registry/` itself would tell an operator of Kubernetes nothing.

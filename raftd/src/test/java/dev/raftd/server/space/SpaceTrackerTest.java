@@ -196,4 +196,13 @@ final class SpaceTrackerTest {
         tracker.sampleCompaction(900_000, null);
         assertThat(tracker.earlyCompaction()).isNull();
     }
+
+    @Test
+    void aStoreWithManyPrefixesIsProfiledLessOften() {
+        put("/first/#/key", 90, 200);
+        sample(0);
+        put("/second/key", 100_000);
+        assertThat(sample(1).largest().getFirst().prefix()).hasToString("/first/");
+        assertThat(sample(10).largest().getFirst().prefix()).hasToString("/second/");
+    }
 }
