@@ -1,6 +1,5 @@
 import java.io.IOException;
 import java.net.ServerSocket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -60,8 +59,10 @@ final class Training implements AutoCloseable {
             """;
     /// The JVM's defaults, because the cache has profiles only for the methods that the training has optimized.
     private static final String EAGER = " -XX:Tier2InvokeNotifyFreqLog=11 -XX:Tier2BackedgeNotifyFreqLog=14";
-    /// Clients, rounds and keys of the load that resembles Kubernetes.
-    private static final String TYPICAL = "16 6 25";
+    /// The load that resembles Kubernetes lasts this long in each role. Most of its clients use member 1, and the others member 2.
+    private static final int TYPICAL_SECONDS = 7;
+    private static final int TYPICAL_CLIENTS = 12;
+    private static final int TYPICAL_CLIENTS_ELSEWHERE = 3;
     /// The programs that only take part leave the processor to the trained ones. The runtime's own class archive needs full headers.
     private static final String UNTRAINED = "-XX:TieredStopAtLevel=1 -XX:-BytecodeVerificationRemote -XX:-UseCompactObjectHeaders";
 
@@ -102,9 +103,11 @@ final class Training implements AutoCloseable {
         finish(founder, "raftd");
         Run raftd = start("raftd", trained("raftd") + EAGER, first);
         awaitOutput(raftd, READY);
+        // the restarted member is a follower, and the load makes it the leader
+        finish(typicalCalls(secureUrl, urls.get(1)), "raftd");
         type(load, LOAD);
         finish(load, "raftd");
-        finish(typicalCalls(secureUrl), "raftd");
+        finish(typicalCalls(secureUrl, urls.get(1)), "raftd");
         // Writing a cache takes one processor, so both are written together, and after the load.
         System.out.println("Writing the caches");
         List.of(raftd, second, third).forEach(run -> run.process.destroy());
@@ -151,12 +154,12 @@ final class Training implements AutoCloseable {
         return url.replace("http:", "https:");
     }
 
-    /// Transactions and watches, which `raftctl bench` does not send.
-    private Run typicalCalls(String url) throws IOException {
+    /// Transactions, watches and renewals, which `raftctl bench` does not send.
+    private Run typicalCalls(String url, String otherUrl) throws IOException {
         String tls = "-Djavax.net.ssl.keyStore=ca.p12 -Djavax.net.ssl.keyStorePassword=" + PASSWORD
                 + " -Djavax.net.ssl.trustStore=ca.p12 -Djavax.net.ssl.trustStorePassword=" + PASSWORD;
-        return runtimeTool("java",
-                "-XX:TieredStopAtLevel=1 " + tls + " dev.raftd.server.TypicalCalls " + URI.create(url).getPort() + " " + TYPICAL);
+        String clients = (" " + url).repeat(TYPICAL_CLIENTS) + (" " + otherUrl).repeat(TYPICAL_CLIENTS_ELSEWHERE);
+        return runtimeTool("java", "-XX:TieredStopAtLevel=1 " + tls + " dev.raftd.server.TypicalCalls " + TYPICAL_SECONDS + clients);
     }
 
     private Run runtimeTool(String name, String arguments) throws IOException {

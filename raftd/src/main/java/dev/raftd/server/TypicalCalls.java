@@ -3,6 +3,10 @@ package dev.raftd.server;
 import com.google.protobuf.ByteString;
 import dev.raftd.server.etcd.EtcdApi.Compare;
 import dev.raftd.server.etcd.EtcdApi.DeleteRangeRequest;
+import dev.raftd.server.etcd.EtcdApi.LeaseGrantRequest;
+import dev.raftd.server.etcd.EtcdApi.LeaseGrantResponse;
+import dev.raftd.server.etcd.EtcdApi.LeaseKeepAliveRequest;
+import dev.raftd.server.etcd.EtcdApi.LeaseRevokeRequest;
 import dev.raftd.server.etcd.EtcdApi.PutRequest;
 import dev.raftd.server.etcd.EtcdApi.RangeRequest;
 import dev.raftd.server.etcd.EtcdApi.RequestOp;
@@ -17,88 +21,110 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.NullMarked;
 
-/// The calls that most clients of etcd make, in the form that Kubernetes gives them.
+/// The calls that most clients of etcd make, in the form that Kubernetes gives them. The build trains the AOT cache with this load.
 @NullMarked
 final class TypicalCalls {
     private static final String KV = "/etcdserverpb.KV/";
+    private static final String LEASE = "/etcdserverpb.Lease/";
     private static final String WATCH = "/etcdserverpb.Watch/Watch";
     private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int KEYS = 40;
     /// The store keeps the first value in the heap, and the second on disk.
     private static final ByteString SMALL = ByteString.copyFrom(new byte[64]);
-    private static final ByteString LARGE = ByteString.copyFrom(new byte[1_024]);
+    private static final ByteString LARGE = ByteString.copyFrom(new byte[2_048]);
 
     private final SequentialCalls calls;
-    private final String name;
+    private final String prefix;
+    /// The revision of each key, 0 until it is created.
+    private final long[] revisions;
 
-    /// @param name the prefix of all keys
-    TypicalCalls(Socket socket, String name) throws IOException {
+    private TypicalCalls(Socket socket, String prefix, long[] revisions) throws IOException {
         socket.setSoTimeout(TIMEOUT_MILLIS);
         calls = new SequentialCalls(socket);
-        this.name = name;
+        this.prefix = prefix;
+        this.revisions = revisions;
     }
 
-    /// The build trains the AOT cache with this load. The arguments are a local port with TLS, and the numbers of clients, rounds and keys.
+    /// The arguments are a number of seconds, and a local URL for each client.
     static void main(String[] args) throws IOException, InterruptedException, ExecutionException {
-        int[] numbers = Arrays.stream(args).mapToInt(Integer::parseInt).toArray();
-        Callable<Boolean> client = () -> {
-            try (Socket socket = connect(numbers[0])) {
-                new TypicalCalls(socket, "/training/" + socket.getLocalPort()).run(numbers[2], numbers[3]);
-                return true;
-            }
-        };
+        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.parseLong(args[0]));
+        List<Callable<Boolean>> clients = Arrays.stream(args).skip(1).<Callable<Boolean>>map(url -> () -> {
+            runClient(URI.create(url), endNanos);
+            return true;
+        }).toList();
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
-            for (Future<Boolean> result : threads.invokeAll(Collections.nCopies(numbers[1], client))) {
+            for (Future<Boolean> result : threads.invokeAll(clients)) {
                 result.get();
             }
         }
         for (String path : List.of("/health", "/readyz", "/livez", "/metrics")) {
-            URI.create("https://127.0.0.1:" + numbers[0] + path).toURL().openStream().close();
+            URI.create(args[1] + path).toURL().openStream().close();
         }
     }
 
+    /// Each round has a connection of its own, and is long enough for the values of the previous one to leave the member's cache.
+    private static void runClient(URI url, long endNanos) throws IOException {
+        String prefix = "/registry/pods/" + UUID.randomUUID();
+        long[] revisions = new long[KEYS];
+        do {
+            try (Socket socket = connect(url)) {
+                new TypicalCalls(socket, prefix, revisions).run();
+            }
+        } while (System.nanoTime() < endNanos);
+    }
+
     /// The system properties name the certificates.
-    private static Socket connect(int port) throws IOException {
-        SSLSocket socket = (SSLSocket) SSLSocketFactory.getDefault().createSocket(InetAddress.getLoopbackAddress(), port);
+    private static Socket connect(URI url) throws IOException {
+        if (url.getScheme().equals("http")) {
+            return new Socket(InetAddress.getLoopbackAddress(), url.getPort());
+        }
+        SSLSocket socket = (SSLSocket) SSLSocketFactory.getDefault().createSocket(InetAddress.getLoopbackAddress(), url.getPort());
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setApplicationProtocols(new String[]{"h2"});
         socket.setSSLParameters(parameters);
         return socket;
     }
 
-    /// Each round creates, updates and reads the keys under watches, and then lists and deletes them.
-    void run(int rounds, int keys) throws IOException {
-        ByteString from = ByteString.copyFromUtf8(name + "/");
-        ByteString end = ByteString.copyFromUtf8(name + "0");
-        WatchRequest watch = WatchRequest.newBuilder()
-                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(from).setRangeEnd(end).setPrevKv(true)).build();
-        for (int round = 0; round < rounds; round++) {
-            try (Closeable _ = calls.open(WATCH, watch);
-                    Closeable _ = calls.open(WATCH,
-                            WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder().setKey(from)).build())) {
-                calls.call(KV + "Put", PutRequest.newBuilder().setKey(from).setValue(SMALL).build());
-                calls.call(KV + "Range", RangeRequest.newBuilder().setKey(from).build());
-                putIfUnchanged(from, 0);
-                for (int i = 0; i < keys; i++) {
-                    ByteString key = ByteString.copyFromUtf8(name + "/" + round + "/" + i);
-                    putIfUnchanged(key, putIfUnchanged(key, 0));
-                    calls.call(KV + "Range", RangeRequest.newBuilder().setKey(key).build());
-                }
+    /// Reads and writes each key under watches, renews a lease in between, and then lists the keys and deletes one.
+    private void run() throws IOException {
+        ByteString from = ByteString.copyFromUtf8(prefix + "/");
+        ByteString end = ByteString.copyFromUtf8(prefix + "0");
+        long lease = LeaseGrantResponse.parseFrom(calls.call(LEASE + "LeaseGrant", LeaseGrantRequest.newBuilder().setTTL(60).build()))
+                .getID();
+        try (Closeable _ = watch(WatchCreateRequest.newBuilder().setKey(from).setRangeEnd(end).setPrevKv(true));
+                Closeable _ = watch(WatchCreateRequest.newBuilder().setKey(from))) {
+            calls.call(KV + "Put", PutRequest.newBuilder().setKey(from).setValue(SMALL).setLease(lease).build());
+            putIfUnchanged(from, 0);
+            for (int i = 0; i < KEYS; i++) {
+                calls.call(KV + "Range", RangeRequest.newBuilder().setKey(key((i + KEYS / 2) % KEYS)).build());
+                revisions[i] = putIfUnchanged(key(i), revisions[i]);
+                calls.open(LEASE + "LeaseKeepAlive", LeaseKeepAliveRequest.newBuilder().setID(lease).build()).close();
             }
-            calls.call(KV + "Range", RangeRequest.newBuilder().setKey(from).setRangeEnd(end).setLimit(2).build());
-            calls.call(KV + "DeleteRange", DeleteRangeRequest.newBuilder().setKey(from).setRangeEnd(end).build());
         }
+        calls.call(KV + "Range", RangeRequest.newBuilder().setKey(from).setRangeEnd(end).setLimit(2).build());
+        calls.call(KV + "DeleteRange", DeleteRangeRequest.newBuilder().setKey(from).build());
+        calls.call(LEASE + "LeaseRevoke", LeaseRevokeRequest.newBuilder().setID(lease).build());
+    }
+
+    private ByteString key(int number) {
+        return ByteString.copyFromUtf8(prefix + "/pod-" + number);
+    }
+
+    private Closeable watch(WatchCreateRequest.Builder request) throws IOException {
+        return calls.open(WATCH, WatchRequest.newBuilder().setCreateRequest(request).build());
     }
 
     /// Returns the revision of the store.

@@ -24,16 +24,21 @@ import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /// Makes gRPC calls with small messages to raftd's own server, one at a time. The build trains the AOT cache with it.
-/// Confined to one thread.
+/// Its frames resemble those of Go's client, so that the profiles in the cache fit. Confined to one thread.
 @NullMarked
 public final class SequentialCalls {
     private static final int PREFIX_BYTES = 5;
-    private static final int WINDOW_BYTES = 1 << 30;
+    private static final int TABLE_SIZE_HINT = 64;
+    private static final int HUFFMAN_BYTES_MIN = 0;
+    private static final int TIMEOUT_MICROS = 60_000_000;
 
     private final DataInputStream in;
     private final DataOutputStream out;
-    private final Http2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder();
+    private final Http2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder(Http2HeadersEncoder.NEVER_SENSITIVE, false,
+            TABLE_SIZE_HINT, HUFFMAN_BYTES_MIN);
     private int stream = -1;
+    private int unconfirmedBytes;
+    private boolean isPingUnanswered = true;
 
     public SequentialCalls(Socket socket) throws IOException {
         socket.setTcpNoDelay(true);
@@ -41,7 +46,6 @@ public final class SequentialCalls {
         out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
         out.write(ByteBufUtil.getBytes(Http2CodecUtil.connectionPrefaceBuf()));
         write(Http2FrameTypes.SETTINGS, 0, 0, new byte[0]);
-        write(Http2FrameTypes.WINDOW_UPDATE, 0, 0, bytes(WINDOW_BYTES));
         write(Http2FrameTypes.PING, 0, 0, new byte[Long.BYTES]);
     }
 
@@ -70,7 +74,8 @@ public final class SequentialCalls {
         ByteBuf block = Unpooled.buffer();
         try {
             encoder.encodeHeaders(stream, new DefaultHttp2Headers().method("POST").scheme("http").path(path).authority("localhost")
-                    .add("content-type", "application/grpc").add("te", "trailers").add("user-agent", "raftd").add("grpc-timeout", "60S"),
+                    .add("content-type", "application/grpc").add("te", "trailers").add("user-agent", "raftd")
+                    .add("grpc-timeout", TIMEOUT_MICROS - stream + "u"),
                     block);
         } catch (Http2Exception e) {
             throw new IOException(e);
@@ -84,16 +89,36 @@ public final class SequentialCalls {
             int lengthAndType = in.readInt();
             byte type = (byte) lengthAndType;
             Http2Flags flags = new Http2Flags(in.readByte());
-            boolean isCurrent = in.readInt() == stream;
+            int id = in.readInt();
+            boolean isCurrent = id == stream;
             byte[] payload = new byte[lengthAndType >>> Byte.SIZE];
             in.readFully(payload);
-            if (type == Http2FrameTypes.SETTINGS && !flags.ack()) {
+            if (type == Http2FrameTypes.DATA && payload.length > 0) {
+                confirm(id, payload.length);
+            }
+            if (type == Http2FrameTypes.PING && flags.ack()) {
+                isPingUnanswered = false;
+            } else if (type == Http2FrameTypes.SETTINGS && !flags.ack()) {
                 write(type, Http2Flags.ACK, 0, new byte[0]);
             } else if (isCurrent && type == Http2FrameTypes.DATA) {
                 return Arrays.copyOfRange(payload, PREFIX_BYTES, payload.length);
             } else if (isCurrent && (type == Http2FrameTypes.RST_STREAM || flags.endOfStream())) {
                 throw new IOException(path + " failed");
             }
+        }
+    }
+
+    /// Go's client measures the bandwidth with a ping whenever data arrives.
+    private void confirm(int id, int dataBytes) throws IOException {
+        if (id != stream) {
+            write(Http2FrameTypes.WINDOW_UPDATE, 0, id, bytes(dataBytes));
+        }
+        unconfirmedBytes += dataBytes;
+        if (!isPingUnanswered || unconfirmedBytes > Http2CodecUtil.DEFAULT_WINDOW_SIZE / 4) {
+            write(Http2FrameTypes.WINDOW_UPDATE, 0, 0, bytes(unconfirmedBytes));
+            write(Http2FrameTypes.PING, 0, 0, new byte[Long.BYTES]);
+            unconfirmedBytes = 0;
+            isPingUnanswered = true;
         }
     }
 
