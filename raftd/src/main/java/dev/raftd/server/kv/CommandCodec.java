@@ -4,8 +4,8 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import dev.raftd.Invariant;
 import dev.raftd.api.Bytes;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -97,33 +97,40 @@ public final class CommandCodec {
     /// @param format see [FormatLevel#toWrite]
     public static byte[] encode(Proposal p, int format) {
         Invariant.check(format >= firstFormat(p), "format %d cannot hold this command of kind %d", format, kind(p.command()));
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(4 * BUFFER_BYTES);
-        CodedOutputStream out = CodedOutputStream.newInstance(bytes, BUFFER_BYTES);
         try {
-            out.write((byte) format);
-            out.write((byte) kind(p.command()));
-            out.writeFixed64NoTag(p.origin().sequence());
-            out.writeFixed64NoTag(p.origin().incarnation());
-            out.writeUInt64NoTag(p.origin().member());
-            writeRequester(out, p.requester());
-            switch (p.requestId()) {
-                case null -> out.write((byte) NO_REQUEST_ID);
-                case RequestId.IdempotencyKey id -> {
-                    out.write((byte) IDEMPOTENCY_KEY);
-                    out.writeByteArrayNoTag(id.key().array());
-                }
-                case RequestId.SessionRequestId id -> {
-                    out.write((byte) SESSION);
-                    out.writeUInt64NoTag(id.session());
-                    out.writeUInt64NoTag(id.sequence());
-                }
-            }
-            write(out, p.command());
-            out.flush();
+            // measured first, so that each value is copied only once
+            CodedOutputStream counter = CodedOutputStream.newInstance(OutputStream.nullOutputStream(), BUFFER_BYTES);
+            write(counter, p, format);
+            byte[] bytes = new byte[counter.getTotalBytesWritten()];
+            CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+            write(out, p, format);
+            out.checkNoSpaceLeft();
+            return bytes;
         } catch (IOException e) {
             throw new AssertionError("writing to memory cannot fail", e);
         }
-        return bytes.toByteArray();
+    }
+
+    private static void write(CodedOutputStream out, Proposal p, int format) throws IOException {
+        out.write((byte) format);
+        out.write((byte) kind(p.command()));
+        out.writeFixed64NoTag(p.origin().sequence());
+        out.writeFixed64NoTag(p.origin().incarnation());
+        out.writeUInt64NoTag(p.origin().member());
+        writeRequester(out, p.requester());
+        switch (p.requestId()) {
+            case null -> out.write((byte) NO_REQUEST_ID);
+            case RequestId.IdempotencyKey id -> {
+                out.write((byte) IDEMPOTENCY_KEY);
+                out.writeByteArrayNoTag(id.key().array());
+            }
+            case RequestId.SessionRequestId id -> {
+                out.write((byte) SESSION);
+                out.writeUInt64NoTag(id.session());
+                out.writeUInt64NoTag(id.sequence());
+            }
+        }
+        write(out, p.command());
     }
 
     private static void writeRequester(CodedOutputStream out, Requester requester) throws IOException {
