@@ -1,7 +1,11 @@
 package dev.raftd.server.etcd;
 
+import com.google.protobuf.DiscardUnknownFieldsParser;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import dev.raftd.server.gate.Access;
 import dev.raftd.server.gate.Gate;
+import dev.raftd.server.gate.SharedRenewals;
 import dev.raftd.server.grpc.GrpcCall;
 import dev.raftd.server.grpc.GrpcMethod;
 import dev.raftd.server.grpc.GrpcRoute;
@@ -11,6 +15,9 @@ import java.util.Map;
 
 /// etcd's `Lease` service. Only the leader knows the remaining time of a lease, so other members forward the requests that need it.
 final class LeaseService {
+    private static final Parser<EtcdApi.LeaseKeepAliveRequest> KEEP_ALIVE = DiscardUnknownFieldsParser
+            .wrap(EtcdApi.LeaseKeepAliveRequest.parser());
+
     private final Gate gate;
     private final Headers headers;
 
@@ -27,7 +34,7 @@ final class LeaseService {
                 new GrpcRoute(Access.KEYS, GrpcMethod.unary(EtcdApi.LeaseRevokeRequest.parser(), this::revoke)),
                 "/etcdserverpb.Lease/LeaseKeepAlive",
                 new GrpcRoute(Access.KEYS, new GrpcMethod.EachAtLeader<>(EtcdApi.LeaseKeepAliveRequest.parser(), this::keepAlive,
-                        () -> headers.rewriter(headers.now()))),
+                        () -> headers.rewriter(headers.now()), this::keepAliveInBatch)),
                 "/etcdserverpb.Lease/LeaseTimeToLive",
                 new GrpcRoute(Access.IDENTITY,
                         new GrpcMethod.AtLeader(GrpcMethod.unary(EtcdApi.LeaseTimeToLiveRequest.parser(), this::timeToLive),
@@ -54,11 +61,28 @@ final class LeaseService {
         // create the header before the renewal, so that a lease is never confirmed at a revision in which it was already revoked
         EtcdApi.ResponseHeader header = headers.now();
         gate.leases().renew(call.caller(), request.getID(),
-                CallReply.of(call, time -> call.respond(EtcdApi.LeaseKeepAliveResponse.newBuilder()
-                        .setHeader(header)
-                        .setID(request.getID())
-                        .setTTL(time == null ? 0 : time.grantedSeconds())
-                        .build())));
+                CallReply.of(call, time -> call.respond(renewed(header, request.getID(), time == null ? 0 : time.grantedSeconds()))));
+    }
+
+    private static EtcdApi.LeaseKeepAliveResponse renewed(EtcdApi.ResponseHeader header, long id, long seconds) {
+        return EtcdApi.LeaseKeepAliveResponse.newBuilder().setHeader(header).setID(id).setTTL(seconds).build();
+    }
+
+    private void keepAliveInBatch(byte[] request, GrpcCall call, Runnable otherwise) {
+        long id;
+        try {
+            id = KEEP_ALIVE.parseFrom(request).getID();
+        } catch (InvalidProtocolBufferException e) {
+            // the leader reports it
+            otherwise.run();
+            return;
+        }
+        EtcdApi.ResponseHeader header = headers.now();
+        boolean isShared = gate.renewals().renew(call.caller(), id, seconds -> call
+                .execute(seconds == SharedRenewals.UNANSWERED ? otherwise : () -> call.respond(renewed(header, id, seconds))));
+        if (!isShared) {
+            otherwise.run();
+        }
     }
 
     private void timeToLive(EtcdApi.LeaseTimeToLiveRequest request, GrpcCall call) {

@@ -61,9 +61,13 @@ public record Caller(String address, ListenerRole listener, boolean isForwarded,
                     agent(header.apply("user-agent")),
                     connection);
         }
-        String named = header.apply(ADDRESS);
+        return forwarded(header.apply(ADDRESS), header.apply(USER), header.apply(AGENT));
+    }
+
+    /// The caller that this peer names.
+    Caller forwarded(@Nullable String named, @Nullable String user, @Nullable String namedAgent) {
         return new Caller(named != null && ADDRESS_TEXT.matcher(named).matches() ? named : address, listener, true,
-                ForwardedCredential.decode(header.apply(USER)), agent(header.apply(AGENT)), connection);
+                ForwardedCredential.decode(user), agent(namedAgent), connection);
     }
 
     /// The result can be sent in a header again.

@@ -43,6 +43,7 @@ public final class Gate implements AuthListener, AutoCloseable {
     private final RequestMemory memory;
     private final KeyGate keys;
     private final LeaseGate leases;
+    private final SharedRenewals renewals;
     private final MemberGate members;
     private final LimitGate clientLimits;
     private final FollowGate follow;
@@ -85,6 +86,7 @@ public final class Gate implements AuthListener, AutoCloseable {
         memory = new RequestMemory(requestBytes, config.limits().times().client().queueTimeout());
         keys = new KeyGate(guard, limits, pool, views, budgets.share(MemoryPlan.Share.SORTS));
         leases = new LeaseGate(guard, pool, views);
+        renewals = new SharedRenewals(config.id(), requests::leader, requests.peerCalls(), leases::renewShared);
         members = new MemberGate(guard);
         clientLimits = new LimitGate(guard);
         follow = new FollowGate(guard);
@@ -130,6 +132,10 @@ public final class Gate implements AuthListener, AutoCloseable {
 
     public LeaseGate leases() {
         return leases;
+    }
+
+    public SharedRenewals renewals() {
+        return renewals;
     }
 
     public MemberGate members() {
@@ -214,6 +220,7 @@ public final class Gate implements AuthListener, AutoCloseable {
 
     /// Must be called every 100 ms, by one thread at a time.
     public void tick() {
+        renewals.tick();
         forwarder.tick();
         views.tick();
         memory.queue().tick();

@@ -111,14 +111,19 @@ final class Guard {
 
     /// Like [#run], for an action that depends on the keys of a lease.
     void runOnLease(Caller caller, Action action, Reply<?> reply, Consumer<Requests> call) {
-        Failure refusal = null;
-        if (requests.auth().isEnabled()) {
-            try (StoreView view = requests.store()) {
-                refusal = Policy.check(caller, action, view);
-            }
-        }
-        if (!refuses(caller, action, refusal, reply)) {
+        if (!refuses(caller, action, checkOnLease(caller, action), reply)) {
             call.accept(requests);
+        }
+    }
+
+    /// Why [#runOnLease] would refuse; null if it would not. Reports nothing.
+    @Nullable
+    Failure checkOnLease(Caller caller, Action action) {
+        if (!requests.auth().isEnabled()) {
+            return null;
+        }
+        try (StoreView view = requests.store()) {
+            return Policy.check(caller, action, view);
         }
     }
 

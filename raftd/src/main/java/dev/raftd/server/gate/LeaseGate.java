@@ -9,9 +9,11 @@ import dev.raftd.server.net.StreamedResponse;
 import dev.raftd.server.replica.CommandResult;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
+import dev.raftd.server.reply.Result;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +66,19 @@ public final class LeaseGate {
     public void renew(Caller caller, long id, Reply<@Nullable LeaseTime> unmetered) {
         Reply<@Nullable LeaseTime> reply = guard.meter().other(caller).until(unmetered, (call, _) -> call.end());
         guard.runOnLease(caller, new Action.RenewLease(id), reply, requests -> requests.lease(id, true, reply));
+    }
+
+    /// Serves a renewal of [SharedRenewals]. A refused one will arrive again as a call of its own, so it is neither counted nor audited.
+    void renewShared(RenewalCodec.Renewal renewal, LongConsumer seconds) {
+        if (guard.isJoining() || guard.checkOnLease(renewal.caller(), new Action.RenewLease(renewal.lease())) != null) {
+            seconds.accept(SharedRenewals.UNANSWERED);
+            return;
+        }
+        renew(renewal.caller(), renewal.lease(), result -> seconds.accept(switch (result) {
+            case Result.Ok<?>(LeaseTime time) -> time.grantedSeconds();
+            case Result.Ok<?> _ -> 0;
+            case Result.Failed<?> _ -> SharedRenewals.UNANSWERED;
+        }));
     }
 
     /// Answers with null if the lease does not exist.

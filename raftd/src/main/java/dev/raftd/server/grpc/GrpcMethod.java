@@ -1,10 +1,12 @@
 package dev.raftd.server.grpc;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -19,11 +21,25 @@ public interface GrpcMethod {
     /// Starts a call. Called on the call's event loop.
     GrpcHandler open(GrpcCall call);
 
+    /// A cheaper way to the leader than a forwarded call.
+    @FunctionalInterface
+    interface Shortcut {
+        Shortcut NONE = (_, _, otherwise) -> otherwise.run();
+
+        /// Either ends the call, or runs `otherwise` on its event loop.
+        void serve(byte[] request, GrpcCall call, Runnable otherwise);
+    }
+
     /// A unary method that only the leader can serve. Other members forward its calls.
     ///
     /// @param rewriter   called before a request is forwarded; the returned function rewrites the leader's encoded response
     /// @param repeatable whether a call is safe to retry even if the leader has already served it
-    record AtLeader(GrpcMethod local, Supplier<UnaryOperator<byte[]>> rewriter, boolean repeatable) implements GrpcMethod {
+    record AtLeader(GrpcMethod local, Supplier<UnaryOperator<byte[]>> rewriter, boolean repeatable,
+            Shortcut shortcut) implements GrpcMethod {
+        public AtLeader(GrpcMethod local, Supplier<UnaryOperator<byte[]>> rewriter, boolean repeatable) {
+            this(local, rewriter, repeatable, Shortcut.NONE);
+        }
+
         /// A method that is not safe to retry.
         public AtLeader(GrpcMethod local, Supplier<UnaryOperator<byte[]>> rewriter) {
             this(local, rewriter, false);
@@ -39,9 +55,8 @@ public interface GrpcMethod {
     ///
     /// @param handler  answers one request and ends the call passed to it; must be safe to repeat
     /// @param rewriter see [AtLeader]
-    record EachAtLeader<T extends Message>(Parser<T> parser, BiConsumer<T, GrpcCall> handler, Supplier<UnaryOperator<byte[]>> rewriter)
-            implements
-                GrpcMethod {
+    record EachAtLeader<T extends Message>(Parser<T> parser, BiConsumer<T, GrpcCall> handler, Supplier<UnaryOperator<byte[]>> rewriter,
+            Shortcut shortcut) implements GrpcMethod {
         @Override
         public GrpcHandler open(GrpcCall call) {
             return unary(parser, handler).open(call);
@@ -155,7 +170,7 @@ public interface GrpcMethod {
             }
             try {
                 call.holdRequest(encoded.length);
-                handler.accept(parser.parseFrom(encoded), call);
+                handler.accept(parse(encoded), call);
             } catch (GrpcException e) {
                 call.end(e.status());
             } catch (InvalidProtocolBufferException e) {
@@ -164,6 +179,15 @@ public interface GrpcMethod {
                 call.release();
                 throw e;
             }
+        }
+
+        /// The message's byte strings share the array.
+        private T parse(byte[] encoded) throws InvalidProtocolBufferException {
+            CodedInputStream in = UnsafeByteOperations.unsafeWrap(encoded).newCodedInput();
+            in.enableAliasing(true);
+            T message = parser.parseFrom(in);
+            in.checkLastTagWas(0);
+            return message;
         }
 
         @Override

@@ -39,7 +39,7 @@ final class GrpcRouter {
             case GrpcMethod.Intercepted m -> new GrpcMethod.Intercepted(routed(path, m.delegate(), splitRequests), m.interceptor());
             case GrpcMethod.AtLeader m -> GrpcMethod.oneRequest(call -> new LeaderCall(gate.forwarder(), path, m, call));
             case GrpcMethod.EachAtLeader<?> m -> {
-                GrpcMethod each = routed(path, new GrpcMethod.AtLeader(m, m.rewriter(), true), splitRequests);
+                GrpcMethod each = routed(path, new GrpcMethod.AtLeader(m, m.rewriter(), true, m.shortcut()), splitRequests);
                 yield call -> new RequestSplitter(call, each, splitRequests);
             }
             default -> method;

@@ -359,6 +359,11 @@ final class ClientRequests implements Requests {
     }
 
     @Override
+    public PeerCalls peerCalls() {
+        return replica.peerCalls;
+    }
+
+    @Override
     public long leader() {
         return replica.leader();
     }

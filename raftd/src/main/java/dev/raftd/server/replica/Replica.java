@@ -98,6 +98,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     private final HashRing hashes;
     private final Inspector inspector;
     private final Transport transport;
+    final PeerCalls peerCalls;
     final LogWriter writer;
     final StoredValues values;
     private final DiskMaintenance maintenance;
@@ -158,6 +159,10 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         raft = core.rawNode(instruments.recorder(), gate, store.appliedIndex(), bootstrap.founders());
         committedAtStartup = raft.basicStatus().commit();
         transport = new CountingTransport(environment.transport.apply(this), instruments.traffic());
+        peerCalls = new PeerCalls(self, config.incarnation(), message -> {
+            counters.messagesSent.increment();
+            transport.send(message);
+        });
         writer = new LogWriter(self, log, files, new LoopNotifier(), background, config.limits().compaction().pause(), nanoTime, counters,
                 journeys);
         Compactor compactor = new Compactor(config.limits().compaction(), files, writer, background, this::runOnLoop,
@@ -407,7 +412,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
             LockSupport.unpark(loop);
             return true;
         }
-        return inbox.received(message, processor.view(), processor.tick(), node);
+        return peerCalls.received(message) || inbox.received(message, processor.view(), processor.tick(), node);
     }
 
     @Override

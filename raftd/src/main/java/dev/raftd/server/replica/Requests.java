@@ -150,4 +150,6 @@ public interface Requests {
     default boolean expectsLeader() {
         return leader() != 0;
     }
+
+    PeerCalls peerCalls();
 }

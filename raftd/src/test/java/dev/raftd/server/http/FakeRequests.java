@@ -41,6 +41,8 @@ import dev.raftd.api.TransferResponse;
 import dev.raftd.raft.EntryId;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
+import dev.raftd.raftpb.Message;
+import dev.raftd.raftpb.MessageType;
 import dev.raftd.recording.SavedRing;
 import dev.raftd.server.ClientPort;
 import dev.raftd.server.admin.ArchiveEndpoint;
@@ -76,6 +78,7 @@ import dev.raftd.server.net.ListenerRole;
 import dev.raftd.server.replica.AuthListener;
 import dev.raftd.server.replica.Backup;
 import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.replica.PeerCalls;
 import dev.raftd.server.replica.Requests;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
@@ -503,5 +506,14 @@ public final class FakeRequests implements Requests, Inspection {
     @Override
     public void propose(Requester requester, Command command, Consumer<EntryId> appended, Reply<CommandResult> reply) {
         write(requester, command, null, reply);
+    }
+
+    /// The other members are of a release that serves no such calls.
+    private final PeerCalls peerCalls = new PeerCalls(1, 1,
+            call -> peerCalls().received(Message.builder(MessageType.MSG_READ_INDEX_RESP).entries(call.entries()).build()));
+
+    @Override
+    public PeerCalls peerCalls() {
+        return peerCalls;
     }
 }
