@@ -28,8 +28,9 @@ final class SecuredServers implements AutoCloseable {
     private static final int MEMBERS_MAX = 6;
 
     final List<Server> members = new ArrayList<>();
+    /// Has the certificates.
+    final Path dir;
     private final Program program;
-    private final Path dir;
     private final List<String> options;
     /// The client ports, then the peer ports, then those for health checks.
     private final List<Integer> ports = Dist.freePorts(3 * MEMBERS_MAX);

@@ -19,17 +19,22 @@ final class SpeedAgainstEtcd {
     /// The parts that the name `speed` stands for.
     private static final List<String> SPEED = List.of("rates", "start", "first", "idle", "memory", "kubernetes");
     private static final List<String> PARTS = List
-            .of(System.getProperty("speed.parts", "speed,store,fairness,failover,restart").split(",", -1));
+            .of(System.getProperty("speed.parts", "deployed,speed,store,fairness,failover,restart").split(",", -1));
 
     @Test
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void measure(@TempDir Path dir) throws Exception {
         assertThat(PARTS).as("speed.parts")
                 .allSatisfy(
-                        part -> assertThat(part).isIn("speed", "store", "fairness", "failover", "restart", "rates", "start", "first",
+                        part -> assertThat(part).isIn("deployed", "speed", "store", "fairness", "failover", "restart", "rates", "start",
+                                "first",
                                 "idle", "memory",
                                 "kubernetes"));
         Program.checkChosen();
+        if (PARTS.contains("deployed")) {
+            Deployed.checkLoadIsBuilt();
+            Deployed.compare(dir, new Report("deployed"));
+        }
         List<String> parts = PARTS.contains("speed") ? SPEED : PARTS;
         if (!Collections.disjoint(parts, SPEED)) {
             measureSpeed(parts, dir, new Report("speed"));
