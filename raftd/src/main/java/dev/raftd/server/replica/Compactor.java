@@ -9,7 +9,6 @@ import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.MemberInfo;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.MemberView;
-import dev.raftd.server.mvcc.Usage;
 import dev.raftd.server.storage.Pacer;
 import dev.raftd.server.storage.SegmentedLog;
 import dev.raftd.server.storage.SnapshotStore;
@@ -257,8 +256,7 @@ final class Compactor {
     void maybeSnapshot(MemberView view, long term, boolean isRequested) {
         observeMembers(view);
         boolean needed = isRequested || isMemberAdded;
-        boolean tooManyEntries = limits.entries() > 0 && view.store().appliedIndex() - lastIndex >= limits.entries()
-                && gainsFromSnapshot(view.store().usage());
+        boolean tooManyEntries = limits.entries() > 0 && view.store().appliedIndex() - lastIndex >= limits.entries();
         boolean atEntriesMax = limits.entriesMax() > 0 && view.store().appliedIndex() - lastIndex >= limits.entriesMax();
         space.observe(view.store().usage().bytes());
         long dueBytes = tooManyEntries ? lastSizeBytes : Math.max(lastSizeBytes, limits.logBytes());
@@ -270,11 +268,6 @@ final class Compactor {
         if (due && keepOnRetry == 0) {
             snapshot(view, term, SNAPSHOTS_KEPT, needed ? Purpose.CATCH_UP : Purpose.ROUTINE);
         }
-    }
-
-    /// While a store grows, its log is mostly values that a snapshot would write again. An index file then shortens the restart as well.
-    private boolean gainsFromSnapshot(Usage usage) {
-        return !IndexWriter.pays(usage) || lastSizeBytes + logBytes >= usage.bytes() + usage.bytes() / 2;
     }
 
     /// The core asks for a snapshot only when a new member has started and responded. A large one is written in the meantime.

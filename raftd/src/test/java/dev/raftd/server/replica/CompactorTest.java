@@ -15,7 +15,6 @@ import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.inspect.Counters;
 import dev.raftd.server.journey.JourneyRecorder;
 import dev.raftd.server.journey.JourneyRecorder.DurableBatch;
-import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.CommandCodec;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.Operation;
@@ -183,18 +182,6 @@ class CompactorTest implements LogWriter.LogWriterListener {
         long entries = files.sizeBytes(3) / ENTRY_BYTES;
         apply(compactor, (int) Math.max(3, entries + 1));
         assertThat(newest()).isEqualTo(3 + Math.max(3, entries + 1));
-    }
-
-    @Test
-    void manyEntriesTriggerASnapshotOfALargeStoreOnlyIfItFreesSpace() {
-        Compactor compactor = compactor(new ReplicaConfig.Compaction(1_000L * LARGE_BYTES, 0, 30, () -> {}));
-        Write large = Write.of(new Operation.Put(Bytes.utf8("k"), Bytes.of(new byte[LARGE_BYTES]), 0L, false));
-        for (int i = 1; i <= 32; i++) {
-            apply(compactor, CommandCodec.encode(new Proposal(new ProposalOrigin(SELF, 1, i), null, large)));
-        }
-        assertThat(newest()).isZero();
-        apply(compactor, CommandCodec.encode(new Proposal(new ProposalOrigin(SELF, 1, 33), null, new Command.Compact(14))));
-        assertThat(newest()).isEqualTo(33);
     }
 
     @Test
