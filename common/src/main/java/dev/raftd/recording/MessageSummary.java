@@ -88,8 +88,11 @@ public record MessageSummary(MessageType type, long from, long to, int entries, 
         return new MessageSummary(m.type(), m.from(), m.to(), list.count, key);
     }
 
-    /// A member adds a committed entry to a pre-vote message after it has recorded the Ready.
+    /// A member adds a committed entry to a pre-vote message, and its term to a read request, after it has recorded the Ready.
     private static Message asInReady(Message m) {
+        if (m.type() == MessageType.MSG_READ_INDEX) {
+            return m.toBuilder().logTerm(0).build();
+        }
         if (m.type() == MessageType.MSG_PRE_VOTE) {
             return m.toBuilder().commit(0).rejectHint(0).build();
         }

@@ -26,6 +26,10 @@ final class RedactingWriter extends ByteWriter {
         if (m.entries().isEmpty() && m.responses().isEmpty()) {
             return m;
         }
+        if (m.type() == MessageType.MSG_READ_INDEX) {
+            // a leader of an earlier release records a batch of lease renewals, which names their clients
+            return m.toBuilder().context(new byte[m.context().length]).build();
+        }
         List<Entry> entries = mayContainKeys(m.type()) ? m.entries().stream().map(RedactingWriter::redacted).toList() : m.entries();
         return m.toBuilder().entries(entries).responses(m.responses().stream().map(RedactingWriter::redacted).toList()).build();
     }

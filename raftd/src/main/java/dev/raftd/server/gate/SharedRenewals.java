@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class SharedRenewals {
     /// In the place of a lease's time to live.
     public static final long UNANSWERED = -1;
-    /// How long a batch waits for its response. It is a quarter of the shortest lease with the default timeouts.
-    static final int TIMEOUT_TICKS = 5;
+    /// A batch waits for its response for this long per second of the shortest lease, so that the other way still has time.
+    static final int TIMEOUT_TICKS_PER_SECOND = 2;
     /// How long a leader that has not served a batch gets no further ones.
     static final int PAUSE_TICKS = 50;
     static final int QUEUED_MAX = 4 * RenewalCodec.COUNT_MAX;
@@ -43,6 +43,7 @@ public final class SharedRenewals {
     }
 
     private final long self;
+    private final long timeoutTicks;
     private final LongSupplier leaders;
     private final PeerCalls peers;
     /// Guarded by this, like the fields below.
@@ -53,8 +54,9 @@ public final class SharedRenewals {
     private long pauseEndTick;
 
     /// @param local renews a lease on this member, and reports its result like [#renew]
-    SharedRenewals(long self, LongSupplier leaders, PeerCalls peers, BiConsumer<Renewal, LongConsumer> local) {
+    SharedRenewals(long self, long leaseSecondsMin, LongSupplier leaders, PeerCalls peers, BiConsumer<Renewal, LongConsumer> local) {
         this.self = self;
+        timeoutTicks = TIMEOUT_TICKS_PER_SECOND * leaseSecondsMin;
         this.leaders = leaders;
         this.peers = peers;
         peers.serve((request, respond) -> serve(RenewalCodec.decode(request), local, respond));
@@ -82,12 +84,13 @@ public final class SharedRenewals {
     /// @return false if the renewal cannot join a batch, for example because this member leads
     public boolean renew(Caller caller, long lease, LongConsumer seconds) {
         String user = caller.user();
-        if (caller.isForwarded() || (user != null && user.length() > USER_LENGTH_MAX)) {
+        long leader = leaders.getAsLong();
+        if (caller.isForwarded() || (user != null && user.length() > USER_LENGTH_MAX) || peers.isBusy(leader)) {
             return false;
         }
         boolean isFirst;
         synchronized (this) {
-            if (!takesBatches(leaders.getAsLong()) || queued.size() >= QUEUED_MAX) {
+            if (!takesBatches(leader) || queued.size() >= QUEUED_MAX) {
                 return false;
             }
             isFirst = queued.isEmpty();
@@ -153,7 +156,7 @@ public final class SharedRenewals {
         synchronized (this) {
             ticks++;
             long leader = leaders.getAsLong();
-            lost = sent.stream().filter(batch -> batch.leader != leader || ticks - batch.sentTick >= TIMEOUT_TICKS).toList();
+            lost = sent.stream().filter(batch -> batch.leader != leader || ticks - batch.sentTick >= timeoutTicks).toList();
         }
         lost.forEach(batch -> end(batch, null));
         sendQueued();

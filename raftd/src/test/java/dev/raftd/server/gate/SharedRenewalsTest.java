@@ -19,21 +19,23 @@ import org.junit.jupiter.api.Test;
 
 /// Member 2 renews leases at member 1, where a lease has ten times its id as its time to live.
 final class SharedRenewalsTest {
+    private static final int LEASE_SECONDS_MIN = 3;
     private static final long REFUSED_LEASE = 13;
     private static final Caller ALICE = caller("10.0.0.1:4000", new Credential.VerifiedUser("älice", Credential.Proof.LOGIN, 7));
     private static final Caller GUEST = caller("10.0.0.2:4000", Credential.ABSENT);
 
     private final Queue<Message> wire = new ArrayDeque<>();
-    private final PeerCalls leaderCalls = new PeerCalls(1, 100, wire::add);
-    private final PeerCalls followerCalls = new PeerCalls(2, 200, wire::add);
+    private boolean isBusy;
+    private final PeerCalls leaderCalls = new PeerCalls(1, 100, wire::add, _ -> isBusy);
+    private final PeerCalls followerCalls = new PeerCalls(2, 200, wire::add, _ -> isBusy);
     private final List<Renewal> served = new ArrayList<>();
     private final List<Long> results = new ArrayList<>();
     private long leader = 1;
-    private final SharedRenewals atLeader = new SharedRenewals(1, () -> leader, leaderCalls, (renewal, seconds) -> {
+    private final SharedRenewals atLeader = new SharedRenewals(1, LEASE_SECONDS_MIN, () -> leader, leaderCalls, (renewal, seconds) -> {
         served.add(renewal);
         seconds.accept(renewal.lease() == REFUSED_LEASE ? SharedRenewals.UNANSWERED : 10 * renewal.lease());
     });
-    private final SharedRenewals follower = new SharedRenewals(2, () -> leader, followerCalls,
+    private final SharedRenewals follower = new SharedRenewals(2, LEASE_SECONDS_MIN, () -> leader, followerCalls,
             (_, seconds) -> seconds.accept(SharedRenewals.UNANSWERED));
 
     private static Caller caller(String address, Credential credential) {
@@ -112,7 +114,7 @@ final class SharedRenewalsTest {
     @Test
     void aLateResponseIsIgnoredAndTheQueueDoesNotWaitAgain() {
         List.of(1, 2, 3).forEach(this::renew);
-        tick(SharedRenewals.TIMEOUT_TICKS - 1);
+        tick(SharedRenewals.TIMEOUT_TICKS_PER_SECOND * LEASE_SECONDS_MIN - 1);
         assertThat(results).isEmpty();
         tick(1);
         assertThat(deliver()).isEqualTo(2);
@@ -132,7 +134,7 @@ final class SharedRenewalsTest {
 
     @Test
     void aResponseForAnEarlierProcessRenewsNothing() {
-        new PeerCalls(2, 199, wire::add).call(1, RenewalCodec.encode(List.of(new Renewal(GUEST, 9))), _ -> {});
+        new PeerCalls(2, 199, wire::add, _ -> isBusy).call(1, RenewalCodec.encode(List.of(new Renewal(GUEST, 9))), _ -> {});
         renew(1);
         deliver();
         assertThat(results).containsExactly(10L);
@@ -144,6 +146,9 @@ final class SharedRenewalsTest {
         assertThat(follower.renew(Caller.of(null, ListenerRole.PEERS), 1, results::add)).as("forwarded already").isFalse();
         Credential longName = new Credential.VerifiedUser("u".repeat(100_000), Credential.Proof.LOGIN, 7);
         assertThat(follower.renew(GUEST.with(longName), 1, results::add)).as("a very long name").isFalse();
+        isBusy = true;
+        assertThat(renew(1)).as("behind many entries").isFalse();
+        isBusy = false;
         leader = 0;
         assertThat(renew(1)).as("without a leader").isFalse();
         assertThat(wire).isEmpty();

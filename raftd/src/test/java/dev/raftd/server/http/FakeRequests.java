@@ -510,7 +510,7 @@ public final class FakeRequests implements Requests, Inspection {
 
     /// The other members are of a release that serves no such calls.
     private final PeerCalls peerCalls = new PeerCalls(1, 1,
-            call -> peerCalls().received(Message.builder(MessageType.MSG_READ_INDEX_RESP).entries(call.entries()).build()));
+            call -> peerCalls().received(Message.builder(MessageType.MSG_READ_INDEX_RESP).entries(call.entries()).build()), _ -> false);
 
     @Override
     public PeerCalls peerCalls() {
