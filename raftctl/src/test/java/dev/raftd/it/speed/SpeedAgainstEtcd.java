@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Measures raftd beside its previous release and etcd, and writes tables and charts to `target/bench`. Needs `etcd`, `etcdctl`,
-/// `h2load` and a quiet machine.
+/// Measures raftd beside its previous release and etcd, and writes tables and charts to `target/bench`. Needs a quiet machine.
 ///
+///     .ci/install-tools --benchmarks
 ///     .ci/build-release --aot 0.5.0
-///     mvn verify -Dit.test=SpeedAgainstEtcd -Dspeed.parts=speed,store
+///     mvn verify -Dit.test=SpeedAgainstEtcd -Dspeed.parts=deployed,store
 final class SpeedAgainstEtcd {
     /// The parts that the name `speed` stands for.
     private static final List<String> SPEED = List.of("rates", "start", "first", "idle", "memory", "kubernetes");
