@@ -6,6 +6,8 @@
 /// Each connection has its own context, so no session is resumed, and each handshake is checked against the current files.
 ///
 /// Threads: thread-safe. Creating a session reads files and may look up names, so event loops must not do it.
+///
+/// It uses the JDK's TLS, which needs no native library, and supports Ed25519 and P-521 keys.
 @NullMarked
 package dev.raftd.server.tls;
 
