@@ -28,9 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("alone")
 final class SlowReadsIT {
     private static final String COLD_VALUE = "c".repeat(4 << 10);
-    /// Together, these values displace all others from the cache of 8 MiB.
+    /// Together, these values displace all others from the cache of written values, which has 1 MiB.
     private static final int FILLER_COUNT = 40;
-    private static final String FILLER_VALUE = "f".repeat(256 << 10);
+    private static final String FILLER_VALUE = "f".repeat(64 << 10);
 
     @Test
     void onlyTheReadersOfAValueWaitForTheDisk(@TempDir Path logs) throws Exception {
@@ -65,7 +65,7 @@ final class SlowReadsIT {
             cluster.await("why to name the slow reads", () -> reportsSlowReads(cluster, leader));
             for (Host host : cluster.hosts()) {
                 put(host, "new" + host.id, COLD_VALUE);
-                // a linearizable read needs a round of heartbeats
+                // a linearizable read needs the leader's loop
                 assertThat(host.member.get(Paths.KV + "/new" + host.id).body()).contains(COLD_VALUE);
                 assertThat(host.member.status().raft().term()).isEqualTo(term);
             }
