@@ -112,7 +112,7 @@ class ReleasedSurfaceIT {
             // they show the failed compares and the errors of the last minute
             try (SurfaceProbe probe = new SurfaceProbe(leader)) {
                 assertThat(probe.facts("PUT /v1/kv/o?ifRevision=0 {\"value\": \"1\"}")).doesNotContain("status=200");
-                assertThat(probe.facts("GET /v1/kv/o?revision=1")).contains("code=revision_compacted");
+                assertThat(probe.facts("PUT /v1/kv/o?lease=987654321 {\"value\": \"1\"}")).contains("code=lease_not_found");
             }
         } else if (request.equals("raftctl backup list")) {
             cluster.await("the archive", () -> leader.get("/v1/status", JsonNode.class).at("/backup/index").asLong() >= applied);
