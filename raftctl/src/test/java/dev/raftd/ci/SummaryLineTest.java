@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +48,14 @@ final class SummaryLineTest {
     void ignoresTheReportsOfEarlierRuns() throws Exception {
         Files.setLastModifiedTime(report("A", ""), FileTime.fromMillis(0));
         assertThat(checkout.run(COMMAND)).isEqualTo(new Checkout.Result(1, "Tests: 0 passed, 0 failed, 0 skipped"));
+    }
+
+    @Test
+    void theStartIsExactToTheSecondInEveryTimeZone() throws Exception {
+        Files.setLastModifiedTime(report("A", "<failure/>"), FileTime.from(Instant.parse("2021-02-03T04:05:05Z")));
+        Files.setLastModifiedTime(report("B", ""), FileTime.from(Instant.parse("2021-02-03T04:05:07Z")));
+        assertThat(checkout.run(".ci/summarize --line --since 2021-02-03T04:05:06Z", Map.of("TZ", "JST-9")))
+                .isEqualTo(new Checkout.Result(0, "Tests: 1 passed, 0 failed, 0 skipped"));
     }
 
     @Test
