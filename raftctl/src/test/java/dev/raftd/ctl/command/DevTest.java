@@ -103,11 +103,10 @@ class DevTest {
     /// A terminal sends Ctrl-C to all processes in the foreground. Only the shell should react.
     @Test
     void membersIgnoreCtrlC() throws IOException {
-        Path ignored = data.resolve("ignored");
-        raftd("while read -r key value; do [ \"$key\" != SigIgn: ] || echo \"$value\" > '" + ignored + "'; done < /proc/$$/status; exit 1");
+        Path survived = data.resolve("survived");
+        raftd("kill -INT $$ && : > '" + survived + "'; exit 1");
         ctl().run("dev", "--members", "1");
-        long sigint = 1L << 1;
-        assertThat(Long.parseUnsignedLong(read(ignored).strip(), 16) & sigint).isEqualTo(sigint);
+        assertThat(survived).exists();
     }
 
     @Test

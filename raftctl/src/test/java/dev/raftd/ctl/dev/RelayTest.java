@@ -3,6 +3,7 @@ package dev.raftd.ctl.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.raftd.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,13 +17,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class RelayTest {
+    private final InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), TestPorts.reserve());
     private ServerSocket target;
     private Relay relay;
 
     @BeforeEach
     void listen() throws IOException {
         target = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-        relay = new Relay(new InetSocketAddress("127.77.0.1", target.getLocalPort()), (InetSocketAddress) target.getLocalSocketAddress());
+        relay = new Relay(address, (InetSocketAddress) target.getLocalSocketAddress());
         relay.listen();
     }
 
@@ -33,7 +35,7 @@ class RelayTest {
     }
 
     private Socket connect() throws IOException {
-        return new Socket("127.77.0.1", target.getLocalPort());
+        return new Socket(address.getAddress(), address.getPort());
     }
 
     @Test

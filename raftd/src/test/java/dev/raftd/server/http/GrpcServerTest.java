@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -36,10 +35,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollDomainSocketChannel;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -148,14 +145,13 @@ final class GrpcServerTest {
 
     @Test
     void clientsCanConnectToAUnixDomainSocket(@TempDir Path dir) throws IOException {
-        assumeTrue(Epoll.isAvailable(), "needs Linux");
         Path socket = dir.resolve("left-behind");
         ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket)).close();
         server.port(ListenerRole.CLIENTS).bind(socket.toString(), Listeners.UNIX_PORT, null);
         server.accept();
-        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
-        ManagedChannel client = NettyChannelBuilder.forAddress(new DomainSocketAddress(socket.toString())).usePlaintext()
-                .channelType(EpollDomainSocketChannel.class).eventLoopGroup(loop).build();
+        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        ManagedChannel client = NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(socket)).usePlaintext()
+                .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class).eventLoopGroup(loop).build();
         try {
             KeyValue request = KeyValue.newBuilder().setVersion(5).build();
             assertThat(ClientCalls.blockingUnaryCall(client, ECHO, CallOptions.DEFAULT, request)).isEqualTo(request);
@@ -167,7 +163,6 @@ final class GrpcServerTest {
 
     @Test
     void aUnixDomainSocketReplacesNeitherAServerNorAFile(@TempDir Path dir) throws IOException {
-        assumeTrue(Epoll.isAvailable(), "needs Linux");
         Path socket = dir.resolve("socket");
         server.port(ListenerRole.CLIENTS).bind(socket.toString(), Listeners.UNIX_PORT, null);
         assertThatThrownBy(() -> server.port(ListenerRole.CLIENTS).bind(socket.toString(), Listeners.UNIX_PORT, null))

@@ -18,7 +18,7 @@ final class OwnedDirectoryTest {
     private OwnedDirectory pinned() throws Exception {
         // the links keep the files in existence, as a member's descriptors do
         shell("mkdir -p d/wal d/snap; cd d; touch LOCK peers identity incarnation wal/1.wal snap/1.snap snap/2.snap;"
-                + "seq 200 > wal/0000000000000003.wal; cp -al . ../open");
+                + "seq 200 > wal/0000000000000003.wal; mkdir ../open; ln LOCK peers identity incarnation wal/* snap/* ../open");
         OwnedDirectory owned = new OwnedDirectory(RealDisk.open(dir.resolve("d")));
         owned.pin(() -> new LogPosition(3, 512));
         assertThat(owned.findLoss()).isNull();
