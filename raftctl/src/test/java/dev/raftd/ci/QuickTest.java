@@ -1,8 +1,8 @@
 package dev.raftd.ci;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -30,8 +30,10 @@ final class QuickTest {
     private Checkout checkout;
 
     @BeforeEach
-    void build(@TempDir Path dir) throws IOException {
+    void build(@TempDir Path dir) throws Exception {
         checkout = Checkout.withScript(dir.resolve("a clone"), "quick");
+        assumeTrue(checkout.run("type mapfile && touch --version && grep --version | grep -F '(GNU grep)'").status() == 0,
+                "bash 4 with GNU's tools is not installed");
         List<String> arguments = new ArrayList<>();
         for (String name : SOURCES.keySet()) {
             Path source = checkout.write("raftd/src/main/java/p/" + name + ".java",

@@ -1,6 +1,7 @@
 package dev.raftd.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -21,7 +22,9 @@ class MainTest {
 
     @Test
     void failedOutputIsReportedAndFails() throws Exception {
-        Exit exit = version(ProcessBuilder.Redirect.to(new File("/dev/full")));
+        File full = new File("/dev/full");
+        assumeTrue(full.exists(), "/dev/full is not installed");
+        Exit exit = version(ProcessBuilder.Redirect.to(full));
         assertThat(exit.err()).startsWith("raftctl: io: cannot write the output: ").hasLineCount(1);
         assertThat(exit.status()).isEqualTo(74);
     }
