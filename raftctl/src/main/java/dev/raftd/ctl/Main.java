@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -32,14 +34,15 @@ public final class Main {
         boolean useColour = isTerminal && System.getenv().getOrDefault("NO_COLOR", "").isEmpty() && !"dumb".equals(System.getenv("TERM"));
         StandardOutput output = new StandardOutput();
         LineOutput out = new LineOutput(utf8(output), useColour, () -> isTerminal ? TERMINAL_COLUMNS : 0);
-        LineOutput err = new LineOutput(utf8(new FileOutputStream(FileDescriptor.err)), useColour);
+        LineOutput err = new LineOutput(utf8(new FileOutputStream(FileDescriptor.err)), useColour,
+                () -> isTerminal && errorsGoToOutput() ? TERMINAL_COLUMNS : 0);
         String[] words;
         Map<String, String> environment;
         try {
             words = Arguments.of(args);
             environment = Arguments.environment();
         } catch (IllegalArgumentException e) {
-            err.line("raftctl: invalid_text: " + e.getMessage()
+            err.message("raftctl: invalid_text: " + e.getMessage()
                     + "; convert it to UTF-8, or pass binary values with 'put --file', and binary keys with 'txn'");
             System.exit(USAGE);
             return;
@@ -53,13 +56,22 @@ public final class Main {
         }
         IOException error = output.writeError();
         if (status == 0 && error != null) {
-            err.line(Printable.line(
+            err.message(Printable.line(
                     "raftctl: io: cannot write the output: " + error.getMessage() + "; check the disk or the program that reads it"));
             status = IO_ERROR;
         }
         // System.exit searches all jars for a logger, which a command without a request would otherwise not open
         if (status != 0 || Thread.activeCount() > 1) {
             System.exit(status);
+        }
+    }
+
+    /// False after `2>FILE`, where each error must stay on one line.
+    private static boolean errorsGoToOutput() {
+        try {
+            return Files.isSameFile(Path.of("/dev/fd/1"), Path.of("/dev/fd/2"));
+        } catch (IOException e) {
+            return false;
         }
     }
 

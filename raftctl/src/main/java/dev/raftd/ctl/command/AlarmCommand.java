@@ -46,7 +46,8 @@ record AlarmCommand(Invocation invocation) implements Configured {
             return invocation.showJson(EtcdctlJson.alarms(response));
         }
         List<ActiveAlarm> alarms = alarms(response);
-        return invocation.showNamed(Map.of("alarms", alarms), (_, out) -> alarms.forEach(alarm -> out.line(Printable.line(alarm.text()))));
+        return invocation.showNamed(Map.of("alarms", alarms),
+                (_, out) -> alarms.forEach(alarm -> out.message(Printable.line(alarm.text()))));
     }
 
     @Command(name = "list", description = "Lists the active alarms. Prints nothing if there is none.")

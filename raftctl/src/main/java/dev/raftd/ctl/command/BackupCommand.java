@@ -65,9 +65,10 @@ final class BackupCommand implements Configured {
         @Override
         public Integer call() throws CommandException, RequestException {
             return invocation.show(new ArchiveClient(invocation.cluster(), _ -> {}).accept(), (accepted, out) -> {
-                accepted.missing().forEach(sentence -> out.line(Printable.line("accepted: " + sentence)));
+                accepted.missing().forEach(sentence -> out.message(Printable.line("accepted: " + sentence)));
                 if (accepted.missing().isEmpty()) {
-                    out.line("this member finds nothing to accept; if 'raftctl why' disagrees, check the leader's volume and --backup-to");
+                    out.message(
+                            "this member finds nothing to accept; if 'raftctl why' disagrees, check the leader's volume and --backup-to");
                 }
             });
         }

@@ -87,7 +87,7 @@ final class BenchRunCommand implements Callable<Integer> {
                 }
                 String refusal = load.anyRefusal();
                 if (refusal != null) {
-                    invocation.session().err().line(Printable.line("raftctl: refused: " + refusal));
+                    invocation.session().err().message(Printable.line("raftctl: refused: " + refusal));
                 } else if (!cluster.security().usesTls()) {
                     requireHandshake(cluster, endpoints);
                 }
@@ -114,7 +114,7 @@ final class BenchRunCommand implements Callable<Integer> {
     private void cleanUp(LoadGenerator load) {
         int left = load.cleanUp();
         if (left > 0) {
-            invocation.session().err().line("raftctl: keys_left: up to " + left + " keys that start with '" + LoadGenerator.KEY_PREFIX
+            invocation.session().err().message("raftctl: keys_left: up to " + left + " keys that start with '" + LoadGenerator.KEY_PREFIX
                     + "' were not deleted; list them with 'raftctl ls " + LoadGenerator.KEY_PREFIX + "'");
         }
     }

@@ -63,14 +63,14 @@ record CheckReport(CheckStatus status, String code, String sentence, @Nullable S
     }
 
     void print(LineOutput out) {
-        out.line(status == CheckStatus.OK ? Style.GOOD : Style.BAD, escaped(status + ": " + code + ": " + sentence));
+        out.message(status == CheckStatus.OK ? Style.GOOD : Style.BAD, escaped(status + ": " + code + ": " + sentence));
         if (next == null) {
             return;
         }
-        out.line(escaped("next: " + next));
+        out.message(escaped("next: " + next));
         if (diagnosis != null) {
             diagnosis.causes().stream().skip(1).filter(cause -> cause.code() != CauseCode.IN_FLIGHT)
-                    .forEach(cause -> out.line(escaped("also: " + cause.code() + ": " + cause.sentence())));
+                    .forEach(cause -> out.message(escaped("also: " + cause.code() + ": " + cause.sentence())));
         }
     }
 

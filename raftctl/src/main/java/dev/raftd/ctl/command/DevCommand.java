@@ -85,7 +85,7 @@ final class DevCommand implements Callable<Integer>, Configured {
 
     private static void showProgress(Session session, String message) {
         if (session.isTerminal()) {
-            session.err().line(Style.FAINT, Printable.line(message));
+            session.err().message(Style.FAINT, Printable.line(message));
         }
     }
 

@@ -64,7 +64,7 @@ final class DiagnosisWatcher {
     }
 
     private static void print(DiagnosisChange change, LineOutput out) {
-        out.line(change.code.equals("healthy") ? Style.GOOD : Style.BAD,
+        out.message(change.code.equals("healthy") ? Style.GOOD : Style.BAD,
                 Printable.line(TIME.format(change.at.atZone(ZoneId.systemDefault())) + "  " + change.code + ": " + change.sentence));
     }
 }

@@ -153,7 +153,7 @@ final class FailureMapper {
         if (isJson) {
             err.json(problem);
         } else {
-            err.line(Printable.line("raftctl: " + problem.code() + ": " + problem.detail() + "; " + problem.next()));
+            err.message(Printable.line("raftctl: " + problem.code() + ": " + problem.detail() + "; " + problem.next()));
         }
     }
 }

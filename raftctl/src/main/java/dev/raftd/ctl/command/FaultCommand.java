@@ -57,7 +57,7 @@ abstract class FaultCommand implements Callable<Integer> {
         try {
             Effect effect = run(faults);
             FaultWait wait = new FaultWait(invocation, faults);
-            invocation.show(Map.of("faults", faults.active()), (_, out) -> out.line(effect.sentence));
+            invocation.show(Map.of("faults", faults.active()), (_, out) -> out.message(effect.sentence));
             return wait.await(effect) ? ExitCode.OK : ExitCode.INTERRUPTED;
         } catch (IOException e) {
             throw new CommandException(ExitCode.IO_ERROR, "io", String.valueOf(e.getMessage()),

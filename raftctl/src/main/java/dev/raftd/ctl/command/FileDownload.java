@@ -128,7 +128,7 @@ final class FileDownload {
                     throw failure;
                 }
                 if (invocation.session().isTerminal()) {
-                    invocation.session().err().line(failure.problem().detail() + (part == null ? "; starting again" : "; resuming"));
+                    invocation.session().err().message(failure.problem().detail() + (part == null ? "; starting again" : "; resuming"));
                 }
             }
         }

@@ -52,7 +52,7 @@ final class FollowFinishCommand implements Callable<Integer> {
     }
 
     private static void print(FinishedSwitch result, LineOutput out) {
-        out.line((result.changed() ? "" : "already ") + "finished: this cluster is no longer a copy, and does not contact the source");
-        out.line("next: remove --follow from the options of its members");
+        out.message((result.changed() ? "" : "already ") + "finished: this cluster is no longer a copy, and does not contact the source");
+        out.message("next: remove --follow from the options of its members");
     }
 }

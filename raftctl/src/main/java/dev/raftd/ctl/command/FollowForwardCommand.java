@@ -38,11 +38,11 @@ final class FollowForwardCommand implements Callable<Integer> {
     private void print(ForwardingState result, LineOutput out) {
         String state = (result.changed() ? "" : "already ") + result.state();
         if (off) {
-            out.line(state + ": this copy refuses writes");
-            out.line("next: point the clients that write at the source");
+            out.message(state + ": this copy refuses writes");
+            out.message("next: point the clients that write at the source");
         } else {
-            out.line(state + ": this copy sends the writes of its clients to the source");
-            out.line("next: point the clients at this copy, and then run 'raftctl follow switch'");
+            out.message(state + ": this copy sends the writes of its clients to the source");
+            out.message("next: point the clients at this copy, and then run 'raftctl follow switch'");
         }
     }
 }

@@ -60,7 +60,7 @@ final class FollowPromoteCommand implements Callable<Integer> {
     }
 
     private static void print(PromotedCopy promoted, LineOutput out) {
-        out.line("promoted: this cluster accepts writes, and is at revision " + promoted.revision());
-        out.line("next: remove --follow from the options of its members, and point the clients at it");
+        out.message("promoted: this cluster accepts writes, and is at revision " + promoted.revision());
+        out.message("next: remove --follow from the options of its members, and point the clients at it");
     }
 }

@@ -94,15 +94,15 @@ final class FollowSwitchCommand implements Callable<Integer> {
 
     private static void printReady(CopyReport ready, LineOutput out) {
         CopyView.beforeSwitch(ready, out);
-        out.line(Style.GOOD, "ready: the checks have passed, and nothing was changed");
-        out.line("next: run the command without --dry-run");
+        out.message(Style.GOOD, "ready: the checks have passed, and nothing was changed");
+        out.message("next: run the command without --dry-run");
     }
 
     private static void printDone(SwitchResult result, LineOutput out) {
-        out.line(Style.GOOD, (result.changed() ? "" : "already ") + "switched: this cluster accepts writes; it replaced the source at "
+        out.message(Style.GOOD, (result.changed() ? "" : "already ") + "switched: this cluster accepts writes; it replaced the source at "
                 + "revision " + result.revision() + ", after a pause of " + result.pauseMillis() + " ms");
         if (!result.state().equals(FollowStatus.PROMOTED)) {
-            out.line("next: " + CopyView.AFTER_SWITCH);
+            out.message("next: " + CopyView.AFTER_SWITCH);
         }
     }
 }

@@ -77,7 +77,7 @@ final class HistoryCommand implements Callable<Integer> {
     private void warn(String text) {
         // with JSON output, programs expect only JSON errors on standard error
         if (!invocation.isJson()) {
-            invocation.session().err().line(Printable.line("raftctl: " + text));
+            invocation.session().err().message(Printable.line("raftctl: " + text));
         }
     }
 }

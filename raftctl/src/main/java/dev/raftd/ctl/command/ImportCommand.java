@@ -73,7 +73,7 @@ final class ImportCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw FileDownload.ioError("cannot read " + source, e);
         }
-        reader.warnings().forEach(warning -> invocation.session().err().line("raftctl: warning: " + warning));
+        reader.warnings().forEach(warning -> invocation.session().err().message("raftctl: warning: " + warning));
         return invocation.show(new ImportSummary(written, unchanged, grantedLeases.size(), revision),
                 (done, out) -> out.line(
                         "wrote " + done.written + " keys, " + done.unchanged + " were unchanged  revision " + done.revision));

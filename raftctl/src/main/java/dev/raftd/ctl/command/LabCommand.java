@@ -56,7 +56,7 @@ final class LabCommand implements Callable<Integer>, Configured {
             out.line(Style.FAINT, "a Raft group in one thread; 'help' lists commands, Ctrl-D exits");
         }
         if (!difference.isEmpty()) {
-            err.line("raftctl: different: " + difference + "; the lab continues from the actual result");
+            err.message("raftctl: different: " + difference + "; the lab continues from the actual result");
         }
         if (session.isTerminal() && lab.size() > 0) {
             language.run("draw");

@@ -22,13 +22,13 @@ record LeaseReport(LeaseResponse lease, long silentSeconds) {
     }
 
     void print(LineOutput out) {
-        out.line(isSilent() ? Style.BAD : Style.GOOD,
+        out.message(isSilent() ? Style.BAD : Style.GOOD,
                 "lease " + lease.id() + " (TTL " + lease.ttlSeconds() + " s) ends in " + lease.remainingSeconds() + " s"
                         + (isSilent() ? ": its client has not renewed it for " + silentSeconds + " s" : " unless its client renews it"));
         out.line(lease.keys().isEmpty() ? "it has no keys" : "when it ends, these keys are deleted:");
         lease.keys().forEach(key -> out.line("  " + Printable.word(key)));
         if (isSilent()) {
-            out.line("next      check whether the client is running and can reach the cluster; 'raftctl lease keep-alive " + lease.id()
+            out.message("next      check whether the client is running and can reach the cluster; 'raftctl lease keep-alive " + lease.id()
                     + "' renews the lease on its behalf");
         }
     }

@@ -55,7 +55,7 @@ final class LineInput {
                 Registration _ = Interrupts.forward(Signal.WINCH, terminal);
                 Registration _ = Interrupts.forward(Signal.CONT, terminal)) {
             LineOutput out = new LineOutput(new PrintStream(terminal.output(), true, StandardCharsets.UTF_8), session.out().colour(),
-                    () -> terminal.getSize().getColumns());
+                    () -> columns(terminal, session));
             try (Registration _ = shutdown.onShutdown(() -> Repl.leave(terminal))) {
                 return task.run(new OpenTerminal(terminal, shutdown), out, interrupts);
             }
@@ -66,5 +66,11 @@ final class LineInput {
             shutdown.blockIfShuttingDown();
             ShutdownHooks.remove(hook);
         }
+    }
+
+    /// Some terminals report no size.
+    private static int columns(Terminal terminal, Session session) {
+        int reported = terminal.getSize().getColumns();
+        return reported > 0 ? reported : session.out().columns(0);
     }
 }

@@ -97,7 +97,7 @@ final class LockHolder {
         }
         String held = owned.what.equals(ELECTION) ? "elected leader of " + owned.name : owned.what + " " + owned.name + " held";
         invocation.session().err().line(Printable.line(held + ", fencing token " + owned.token));
-        invocation.session().err().line("This client is the only holder unless it pauses for over " + ttlSeconds
+        invocation.session().err().message("This client is the only holder unless it pauses for over " + ttlSeconds
                 + " s; use the token to reject its late writes.");
     }
 
@@ -134,7 +134,7 @@ final class LockHolder {
 
     private void release(LeaseKeepAlive lease) {
         if (!lease.revoke() && !lease.isLost()) {
-            invocation.session().err().line(Printable.line("raftctl: not_released: no member confirmed the release of the "
+            invocation.session().err().message(Printable.line("raftctl: not_released: no member confirmed the release of the "
                     + request.kind + " " + request.name + "; it will be released within " + lease.ttlSeconds() + " s"));
         }
     }

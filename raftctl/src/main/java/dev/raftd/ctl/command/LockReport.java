@@ -54,7 +54,7 @@ record LockReport(String name, List<Client> clients) {
         }
         out.table(table);
         out.line("");
-        out.line(Printable.line("next      " + nextStep(holder)));
+        out.message(Printable.line("next      " + nextStep(holder)));
     }
 
     private static String nextStep(Client holder) {

@@ -81,7 +81,7 @@ final class MembershipChangeOptions {
         if (!session.isTerminal()) {
             throw new CommandException(ExitCode.REFUSED, "not_confirmed", risk, "nothing was changed; use --yes to do it anyway");
         }
-        invocation.named(session.err()).line(Printable.line(risk));
+        invocation.named(session.err()).message(Printable.line(risk));
         if (!session.confirm("Remove the member?")) {
             throw notConfirmed();
         }
@@ -98,8 +98,8 @@ final class MembershipChangeOptions {
         }
         Session session = invocation.session();
         LineOutput err = invocation.named(session.err());
-        err.line(Printable.line("forced: " + preview.change() + ": " + preview.refusal()));
-        err.line(Printable.line("risk: " + preview.risk()));
+        err.message(Printable.line("forced: " + preview.change() + ": " + preview.refusal()));
+        err.message(Printable.line("risk: " + preview.risk()));
         if (session.isTerminal() && !yes && !session.confirm("Continue anyway?")) {
             throw notConfirmed();
         }

@@ -42,6 +42,6 @@ final class OverwrittenSurvey {
     }
 
     static void print(List<OverwrittenRange> ranges, LineOutput out) {
-        ranges.forEach(range -> out.line(Style.BAD, range.sentence()));
+        ranges.forEach(range -> out.message(Style.BAD, range.sentence()));
     }
 }

@@ -47,8 +47,8 @@ final class PartitionCommand extends FaultCommand {
         String sentence = "the links between " + groups.stream().map(MemberIds::set).collect(Collectors.joining(" and ")) + " are cut";
         if (cutOff != 0) {
             sentence += "\n" + MemberIds.member(cutOff) + " still believes that it leads, so you can 'connect " + cutOff
-                    + "' and 'propose' there;"
-                    + "\nits clock stands still until its next write, for at most a minute";
+                    + "' and 'propose' there;" + (invocation.out().isScreen() ? " " : "\n")
+                    + "its clock stands still until its next write, for at most a minute";
         }
         return new Effect(sentence, Set.of(CauseCode.PARTITION));
     }

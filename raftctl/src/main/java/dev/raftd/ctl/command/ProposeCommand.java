@@ -26,8 +26,8 @@ final class ProposeCommand implements Callable<Integer> {
     public Integer call() throws CommandException, RequestException {
         Bytes bytes = new ValueSource(invocation.session().in()).of(value, null);
         return invocation.show(invocation.member().propose(key, bytes), (entry, out) -> {
-            out.line("appended  index " + entry.index() + "  term " + entry.term());
-            out.line("this is no acknowledgement: the entry may still be lost; 'why " + entry.index() + "' follows it");
+            out.message("appended  index " + entry.index() + "  term " + entry.term());
+            out.message("this is no acknowledgement: the entry may still be lost; 'why " + entry.index() + "' follows it");
         });
     }
 }

@@ -143,6 +143,6 @@ final class PutCommand implements Callable<Integer> {
     }
 
     private void warn(String code, String sentence, String next) {
-        invocation.session().err().line(Printable.line("raftctl: " + code + ": the write is applied, but " + sentence + "; " + next));
+        invocation.session().err().message(Printable.line("raftctl: " + code + ": the write is applied, but " + sentence + "; " + next));
     }
 }

@@ -220,7 +220,7 @@ final class RevertCommand implements Callable<Integer> {
         fixedTarget = Long.toString(found.revision());
         // with -o json, programs read standard error as one object
         if (!invocation.isJson()) {
-            invocation.session().err().line("--to is " + described + ": revision " + found.revision()
+            invocation.session().err().message("--to is " + described + ": revision " + found.revision()
                     + (found.isExact()
                             ? ""
                             : ", which may lack writes of the " + RevisionLookup.TOLERANCE_SECONDS + " s before that time"));
@@ -247,8 +247,9 @@ final class RevertCommand implements Callable<Integer> {
             reportLeft(key, reason);
         });
         if (source.equals("history") && plan.isLarge() && !invocation.isJson() && mayCauseCompaction(plan)) {
-            invocation.session().err().line("warning: the store may compact revision " + revision + " to make room for these keys, and an "
-                    + "interrupted revert could then continue only from the archive; run 'raftctl snapshot save FILE' first");
+            invocation.session().err()
+                    .message("warning: the store may compact revision " + revision + " to make room for these keys, and an "
+                            + "interrupted revert could then continue only from the archive; run 'raftctl snapshot save FILE' first");
         }
         boolean writes = !dryRun && plan.writes() > 0;
         if (writes) {
@@ -266,7 +267,7 @@ final class RevertCommand implements Callable<Integer> {
                         : "nothing was changed"));
         if (remaining != null && !invocation.isJson()) {
             invocation.session().err()
-                    .line((dryRun ? "to make these changes" : "to revert the keys that were left") + ", run: " + remaining);
+                    .message((dryRun ? "to make these changes" : "to revert the keys that were left") + ", run: " + remaining);
         }
         return writer.left() == 0 ? ExitCode.OK : ExitCode.COMPARE_FAILED;
     }

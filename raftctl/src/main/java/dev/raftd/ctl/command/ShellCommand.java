@@ -51,7 +51,7 @@ final class ShellCommand implements Callable<Integer> {
             try (Session shell = session.shell(settings, open, out, interrupts)) {
                 shell.control(session.faults());
                 Cluster cluster = shell.cluster(settings);
-                out.line(Style.FAINT, "raftctl " + VersionCommand.ProgramVersion.current().raftctl() + " at " + cluster.connected()
+                out.message(Style.FAINT, "raftctl " + VersionCommand.ProgramVersion.current().raftctl() + " at " + cluster.connected()
                         + "; 'help' lists commands, Ctrl-D exits");
                 return new Shell(new CommandTree(shell), shell.err()).interactive(open.terminal(), cluster, interrupts,
                         HistoryFile.prepare(session.environment()));

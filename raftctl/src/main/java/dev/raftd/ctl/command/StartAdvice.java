@@ -36,9 +36,9 @@ record StartAdvice(Invocation invocation, @Nullable JoinCommand command) {
     void printRest() {
         LineOutput to = isForPeople() ? invocation.out() : invocation.session().err();
         if (command == null) {
-            to.line("add to the command: " + JoinCommand.allSettings());
+            to.message("add to the command: " + JoinCommand.allSettings());
         } else if (isForPeople()) {
-            to.line("add to the command: " + command.missing());
+            to.message("add to the command: " + command.missing());
         } else {
             to.line("the new member also needs " + command.missing());
             to.line(Printable.line("with the settings that the cluster reports, the command is: " + command.line()));

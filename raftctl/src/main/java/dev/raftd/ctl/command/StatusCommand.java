@@ -43,7 +43,7 @@ final class StatusCommand implements Callable<Integer> {
     private record StatusReport(@JsonUnwrapped ClusterStatus status, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> faults) {
         void print(LineOutput out) {
             if (!faults.isEmpty()) {
-                out.line(Style.BAD, "faults: " + String.join("; ", faults) + " ('heal' ends them)");
+                out.message(Style.BAD, "faults: " + String.join("; ", faults) + " ('heal' ends them)");
             }
             StatusView.print(status, out);
         }

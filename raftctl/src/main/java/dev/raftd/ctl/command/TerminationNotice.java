@@ -14,9 +14,10 @@ final class TerminationNotice implements AutoCloseable {
     TerminationNotice(Invocation invocation, Supplier<Problem> problem) {
         boolean isJson = invocation.isJson();
         boolean isTerminal = invocation.session().isTerminal();
+        int columns = invocation.session().err().columns(0);
         hook = Thread.ofPlatform().name("termination-notice").unstarted(() -> {
             // a shell's own output is being closed
-            LineOutput err = new LineOutput(new PrintStream(System.err, false, StandardCharsets.UTF_8), false);
+            LineOutput err = new LineOutput(new PrintStream(System.err, false, StandardCharsets.UTF_8), false, () -> columns);
             if (isTerminal) {
                 err.line("");
             }

@@ -69,7 +69,7 @@ final class TxnPrompter {
                 part.add(parser.parse(line));
                 lastWasRejected = false;
             } catch (TxnSyntaxException e) {
-                session.err().line(Printable.line(e.getMessage() + "; type it again"));
+                session.err().message(Printable.line(e.getMessage() + "; type it again"));
                 lastWasRejected = true;
                 hasRejectedLine = true;
                 hasUncorrectedLine |= lastWasPasted;

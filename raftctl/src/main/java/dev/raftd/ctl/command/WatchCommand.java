@@ -118,7 +118,7 @@ final class WatchCommand implements Callable<Integer> {
         if (!ChildProcess.isProgram(word, invocation.session().environment())) {
             return true;
         }
-        invocation.session().err().line(Printable.line("raftctl: '" + word + "' is a program and runs for each change; put -- before it,"
+        invocation.session().err().message(Printable.line("raftctl: '" + word + "' is a program and runs for each change; put -- before it,"
                 + " or use --end for the end of a range"));
         return false;
     }
@@ -166,7 +166,7 @@ final class WatchCommand implements Callable<Integer> {
     }
 
     private void reportDisconnect(RequestException e) {
-        invocation.session().err().line(Printable.line("raftctl: " + e.problem().detail() + "; reconnecting"));
+        invocation.session().err().message(Printable.line("raftctl: " + e.problem().detail() + "; reconnecting"));
     }
 
     private void show(KeyChange change) throws CommandException {
@@ -189,7 +189,7 @@ final class WatchCommand implements Callable<Integer> {
         int status = ChildProcess.await(process);
         if (status != 0) {
             invocation.session().err()
-                    .line(Printable.line("raftctl: command_failed: " + command.getFirst() + " exited with status " + status
+                    .message(Printable.line("raftctl: command_failed: " + command.getFirst() + " exited with status " + status
                             + " at revision " + change.revision() + "; the watch continues"));
         }
     }

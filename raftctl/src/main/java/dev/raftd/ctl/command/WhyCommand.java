@@ -134,7 +134,7 @@ final class WhyCommand implements Callable<Integer> {
             }
             if (term != 0) {
                 // the only member that had a lost proposal may be down, or may have restarted
-                invocation.session().err().line(Style.FAINT,
+                invocation.session().err().message(Style.FAINT,
                         "entry " + index + " has term " + term + "; a proposal with another term is not this entry");
             }
         });

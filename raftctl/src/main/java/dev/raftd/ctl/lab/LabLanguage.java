@@ -148,7 +148,7 @@ public final class LabLanguage implements LineInterpreter {
     }
 
     private int fail(int status, String code, String message, String nextStep) {
-        err.line(Printable.line("raftctl: " + code + ": " + message + "; " + nextStep));
+        err.message(Printable.line("raftctl: " + code + ": " + message + "; " + nextStep));
         return status;
     }
 

@@ -167,7 +167,7 @@ public final class LessonLanguage implements LineInterpreter {
     }
 
     private int refuse(String message, String nextStep) {
-        err.line(Printable.line("raftctl: usage: " + message + "; " + nextStep));
+        err.message(Printable.line("raftctl: usage: " + message + "; " + nextStep));
         return USAGE;
     }
 

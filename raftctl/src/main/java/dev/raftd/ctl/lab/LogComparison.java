@@ -73,7 +73,7 @@ public record LogComparison(List<MemberLog> members) {
         out.line(Style.FAINT, LogDiagram.LEGEND);
         printDifferences(indexes.stream().filter(index -> !mark(index).isEmpty()).toList(), out);
         members.stream().filter(member -> member.error != null)
-                .forEach(member -> out.line(Style.BAD, Printable.line(MemberIds.member(member.id) + ": " + member.error)));
+                .forEach(member -> out.message(Style.BAD, Printable.line(MemberIds.member(member.id) + ": " + member.error)));
     }
 
     private record Grid(String headFormat, int cellWidth, LineOutput out) {
@@ -127,7 +127,7 @@ public record LogComparison(List<MemberLog> members) {
         }
         out.line(Style.FAINT, "differs: ! the terms conflict  ^ a member lacks the entry");
         out.line("");
-        TextTable table = new TextTable("INDEX", "TERM", "MEMBERS", "TEXT");
+        TextTable table = new TextTable("INDEX", "TERM", "MEMBERS", "TEXT").wrapLastColumn();
         for (long index : indexes) {
             holdersByTerm(index)
                     .forEach((term, holders) -> table.row(index, term, MemberIds.list(holders.stream().map(MemberLog::id).toList()),

@@ -4,10 +4,15 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Prints lines in UTF-8 and flushes each one.
 public final class LineOutput {
+    /// The indentation of a message, or a label such as `next      `.
+    private static final Pattern LABEL = Pattern.compile("[\\w:-]* {2,}");
+
     private final PrintStream stream;
     private final boolean colour;
     private final IntSupplier columns;
@@ -45,7 +50,32 @@ public final class LineOutput {
     }
 
     public void line(Style style, String text) {
-        stream.print((colour ? style.on(named(text)) : named(text)) + "\n");
+        print(style, List.of(named(text)));
+    }
+
+    public void message(String text) {
+        message(Style.PLAIN, text);
+    }
+
+    /// Prints sentences for people. A screen gets them wrapped between words; any other output gets the same as from [#line].
+    public void message(Style style, String text) {
+        if (!isScreen()) {
+            line(style, text);
+            return;
+        }
+        for (String line : named(text).split("\n", -1)) {
+            Matcher label = LABEL.matcher(line);
+            int end = label.lookingAt() ? label.end() : 0;
+            print(style, Paragraph.hanging(line.substring(0, end), line.substring(end), columnsMax()));
+        }
+    }
+
+    private void print(Style style, List<String> lines) {
+        StringBuilder text = new StringBuilder();
+        for (String line : lines) {
+            text.append(colour ? style.on(line) : line).append('\n');
+        }
+        stream.print(text);
         stream.flush();
     }
 
@@ -67,6 +97,11 @@ public final class LineOutput {
     public void raw(byte[] bytes) {
         stream.write(bytes, 0, bytes.length);
         stream.flush();
+    }
+
+    /// Whether the output has a limited width. Otherwise, a program may read it.
+    public boolean isScreen() {
+        return columns.getAsInt() > 0;
     }
 
     int columnsMax() {

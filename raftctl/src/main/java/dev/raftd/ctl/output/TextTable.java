@@ -19,6 +19,7 @@ public final class TextTable {
     private final boolean[] rightAligned;
     private List<String> truncatable = List.of();
     private List<String> optional = List.of();
+    private boolean wrapsLastColumn;
 
     private record TextRow(List<String> cells, Style style, List<String> notes) {}
 
@@ -36,6 +37,12 @@ public final class TextTable {
     /// Omits these columns, one by one, until the table fits on the screen.
     public TextTable optional(String... columns) {
         optional = List.of(columns);
+        return this;
+    }
+
+    /// Wraps the text of the last column if it does not fit on the screen.
+    public TextTable wrapLastColumn() {
+        wrapsLastColumn = true;
         return this;
     }
 
@@ -78,7 +85,14 @@ public final class TextTable {
         Layout layout = new Layout(widths(), out.columnsMax());
         out.line(Style.HEADING, layout.format(headings));
         for (TextRow row : rows) {
-            out.line(row.style, layout.format(row.cells));
+            String line = layout.format(row.cells);
+            if (wrapsLastColumn && width(line) > out.columnsMax()) {
+                String last = row.cells.getLast().stripTrailing();
+                Paragraph.hanging(line.substring(0, line.length() - last.length()), last, out.columnsMax())
+                        .forEach(part -> out.line(row.style, part));
+            } else {
+                out.line(row.style, line);
+            }
             row.notes.forEach(note -> printNote(note, out));
         }
     }

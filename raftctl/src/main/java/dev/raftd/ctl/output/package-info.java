@@ -7,6 +7,7 @@
 ///    user requested as raw bytes.
 /// 2. Tables and JSON are built from the same record. JSON contains every field; a table contains only what fits.
 /// 3. [LineOutput] prints colour only if the user wants it.
+/// 4. [LineOutput#message] wraps only on a screen, and never inside a key, a value or a command. Data goes through [LineOutput#line].
 ///
 /// This package does not depend on commands.
 ///

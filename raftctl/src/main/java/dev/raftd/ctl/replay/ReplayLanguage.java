@@ -121,10 +121,10 @@ public final class ReplayLanguage implements LineInterpreter {
             player.getAndClearInterrupted();
             return command(text, List.of(text.split("\\s+")));
         } catch (ReplayUsageException e) {
-            err.line("raftctl: usage: " + Printable.line(String.valueOf(e.getMessage())) + "; " + e.nextStep);
+            err.message("raftctl: usage: " + Printable.line(String.valueOf(e.getMessage())) + "; " + e.nextStep);
             return USAGE;
         } catch (RecordingException e) {
-            err.line("raftctl: corrupt: the recording is damaged at byte " + e.offset() + ": " + Printable.line(e.getMessage())
+            err.message("raftctl: corrupt: the recording is damaged at byte " + e.offset() + ": " + Printable.line(e.getMessage())
                     + "; save a new one");
             return DAMAGED;
         }

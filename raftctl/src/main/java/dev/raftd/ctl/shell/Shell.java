@@ -68,7 +68,7 @@ public final class Shell {
         public int run(String entered) {
             // the terminal has already replaced invalid bytes
             if (entered.indexOf('\uFFFD') >= 0) {
-                err.line("raftctl: invalid_text: the line is not valid UTF-8; set the terminal's encoding to UTF-8");
+                err.message("raftctl: invalid_text: the line is not valid UTF-8; set the terminal's encoding to UTF-8");
                 return USAGE;
             }
             int status = 0;
@@ -81,7 +81,7 @@ public final class Shell {
                 }
                 return status;
             } catch (IOException e) {
-                err.line(Printable.line("raftctl: invalid_text: " + e.getMessage()));
+                err.message(Printable.line("raftctl: invalid_text: " + e.getMessage()));
                 return USAGE;
             }
         }
@@ -104,7 +104,7 @@ public final class Shell {
         public boolean abortsScript(String line, int status) {
             boolean aborts = status == USAGE && runner.hasBody(ShellWords.of(line).texts());
             if (aborts && cluster == null) {
-                err.line("raftctl: the script stops here, because the next lines may belong to the rejected transaction");
+                err.message("raftctl: the script stops here, because the next lines may belong to the rejected transaction");
             }
             return aborts;
         }
@@ -119,7 +119,7 @@ public final class Shell {
             String operator = words.firstOperator(line);
             // as in the lab, the groups of a partition may have spaces between them
             if (operator != null && !words.texts().getFirst().equals("partition")) {
-                err.line(Printable.line("raftctl: usage: this shell has no redirection or pipes ('"
+                err.message(Printable.line("raftctl: usage: this shell has no redirection or pipes ('"
                         + (SecretWords.occurIn(line) ? operator.substring(0, 1) : operator)
                         + "'); run the command in your system shell, or quote the argument"));
                 return USAGE;
@@ -129,7 +129,7 @@ public final class Shell {
 
         private int reportUnclosedQuote(String line) {
             String shown = SecretWords.occurIn(line) ? "a line with a password" : Printable.line(line);
-            err.line("raftctl: usage: unclosed quote in: " + shown + "; close it on the same line");
+            err.message("raftctl: usage: unclosed quote in: " + shown + "; close it on the same line");
             return USAGE;
         }
 

@@ -39,9 +39,9 @@ final class CapacityView {
                 + (index.limitBytes() == 0 ? "" : " of " + ViewText.bytes(index.limitBytes())) + "; closest limit: " + limit
                 + (limit.equals(Capacity.DISK) ? " of " + MemberIds.member(fullest.id) : "") + ", " + percent + " % used");
         if (percent < WARNING_PERCENT) {
-            out.line(line);
+            out.message(line);
         } else {
-            out.line(Style.BAD, line + "; delete keys, or " + howToRaise(limit));
+            out.message(Style.BAD, line + "; delete keys, or " + howToRaise(limit));
         }
     }
 

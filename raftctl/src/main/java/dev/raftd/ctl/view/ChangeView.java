@@ -14,7 +14,7 @@ public final class ChangeView {
     private ChangeView() {}
 
     public static void print(ChangePreview preview, LineOutput out) {
-        out.line(Style.HEADING, Printable.line(preview.change()));
+        out.message(Style.HEADING, Printable.line(preview.change()));
         TextTable table = new TextTable("STAGE", "VOTERS", "LEARNERS", "QUORUM", "SURVIVES", "HEALTHY", "CAN LOSE NOW");
         for (ConfigStage stage : preview.stages()) {
             table.row(stage.survivesNow() < 0 ? Style.BAD : Style.PLAIN, stage.name(),
@@ -26,18 +26,18 @@ public final class ChangeView {
         out.table(table);
         verdict(preview, out);
         if (preview.note() != null) {
-            out.line(Printable.line(preview.note()));
+            out.message(Printable.line(preview.note()));
         }
     }
 
     private static void verdict(ChangePreview preview, LineOutput out) {
         if (preview.refusal() == null) {
-            out.line("the cluster would accept this change; nothing was changed");
+            out.message("the cluster would accept this change; nothing was changed");
         } else {
-            out.line(Style.BAD, Printable.line("the cluster would refuse this change: " + preview.refusal()));
+            out.message(Style.BAD, Printable.line("the cluster would refuse this change: " + preview.refusal()));
         }
         if (preview.risk() != null) {
-            out.line(Style.BAD, Printable.line("--force overrides the check; then " + preview.risk()));
+            out.message(Style.BAD, Printable.line("--force overrides the check; then " + preview.risk()));
         }
     }
 

@@ -29,7 +29,7 @@ public final class CopyView {
         SourceStatus source = copy.source();
         if (source == null) {
             String progress = copy.progress();
-            out.line(progress != null ? Printable.line(progress) : "this cluster is not a copy: it was not started with --follow");
+            out.message(progress != null ? Printable.line(progress) : "this cluster is not a copy: it was not started with --follow");
             return;
         }
         row(copy.needsAttention() ? Style.BAD : Style.GOOD, "state", copy.state() + meaning(copy.state()), out);
@@ -146,11 +146,11 @@ public final class CopyView {
     }
 
     private static void row(Style style, String label, String text, LineOutput out) {
-        out.line(style, label + " ".repeat(LABEL_COLUMNS - label.length()) + Printable.line(text));
+        out.message(style, label + " ".repeat(LABEL_COLUMNS - label.length()) + Printable.line(text));
     }
 
     public static void verification(VerifyResult result, LineOutput out) {
-        out.line(result.verdict().equals(VerifyResult.EQUAL) ? Style.GOOD : Style.BAD,
+        out.message(result.verdict().equals(VerifyResult.EQUAL) ? Style.GOOD : Style.BAD,
                 Printable.line(result.verdict() + ": " + result.detail()));
     }
 
@@ -184,7 +184,7 @@ public final class CopyView {
             default -> copy.state() + following;
         };
         String problem = copy.problems().isEmpty() ? "" : "; " + problem(copy, copy.problems().getFirst());
-        out.line(copy.needsAttention() ? Style.BAD : Style.PLAIN,
+        out.message(copy.needsAttention() ? Style.BAD : Style.PLAIN,
                 Printable.line("copy: " + text + problem));
     }
 }

@@ -35,6 +35,6 @@ final class FormatLevelView {
         boolean isUniform = bySupport.size() == 1 && (bySupport.firstKey() == level.getAsInt() || level.getAsInt() >= AUTOMATIC_LEVEL_MAX);
         String support = bySupport.entrySet().stream().map(e -> "level " + e.getKey() + " by " + MemberIds.members(e.getValue()))
                 .collect(Collectors.joining("; "));
-        out.line("format level: " + level.getAsInt() + (isUniform ? "" : " (supported: " + support + ")"));
+        out.message("format level: " + level.getAsInt() + (isUniform ? "" : " (supported: " + support + ")"));
     }
 }

@@ -60,21 +60,21 @@ public final class IncidentsView {
                 .thenComparing(ObservedIncident::observer, Long::compareUnsigned));
         String since = report.sinceMillis() == 0 ? "" : " since " + TIME.format(Instant.ofEpochMilli(report.sinceMillis()));
         if (all.isEmpty()) {
-            out.line(Style.GOOD, "no incidents" + since);
+            out.message(Style.GOOD, "no incidents" + since);
         } else {
             incidents(all, since, out);
         }
         peaks(report.members(), out);
         for (long id : report.silent()) {
-            out.line(Style.FAINT, MemberIds.member(id) + " did not answer; its incidents are missing");
+            out.message(Style.FAINT, MemberIds.member(id) + " did not answer; its incidents are missing");
         }
     }
 
     private static void incidents(List<ObservedIncident> all, String since, LineOutput out) {
-        out.line(Style.HEADING, "incidents" + since);
+        out.message(Style.HEADING, "incidents" + since);
         counts(all, out);
         out.line("");
-        TextTable table = new TextTable("TIME", "NOTICED BY", "CODE", "MEMBER", "DETAIL");
+        TextTable table = new TextTable("TIME", "NOTICED BY", "CODE", "MEMBER", "DETAIL").wrapLastColumn();
         Map<String, String> ongoing = new HashMap<>();
         for (ObservedIncident n : all) {
             String key = n.observer + " " + n.subject();

@@ -47,7 +47,7 @@ public final class JourneyView {
 
     private void print() {
         out.line(Style.HEADING, "entry " + journey.index() + "  term " + journey.term() + "  " + description(journey));
-        out.line(commitSummary());
+        out.message(commitSummary());
         printAxis();
         for (JourneyMember member : journey.members()) {
             out.line(Style.HEADING, member(member));
@@ -57,9 +57,9 @@ public final class JourneyView {
         }
         printLongestSteps();
         for (JourneyMissing missing : journey.missing()) {
-            out.line(Style.BAD, MemberIds.member(missing.member()) + ": " + Printable.line(missing.reason()));
+            out.message(Style.BAD, MemberIds.member(missing.member()) + ": " + Printable.line(missing.reason()));
         }
-        journey.notes().forEach(note -> out.line(Style.FAINT, "note: " + Printable.line(note)));
+        journey.notes().forEach(note -> out.message(Style.FAINT, "note: " + Printable.line(note)));
     }
 
     static String description(Journey journey) {

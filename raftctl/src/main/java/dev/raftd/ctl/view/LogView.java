@@ -15,8 +15,8 @@ public final class LogView {
     private LogView() {}
 
     public static void print(LogResponse answer, LineOutput out) {
-        out.line(Style.HEADING, MemberIds.member(answer.node()) + "  " + ViewText.logPositions(answer.log()));
-        TextTable table = new TextTable("INDEX", "TERM", "TYPE", "SIZE", "STATE", "DURABLE", "TEXT");
+        out.message(Style.HEADING, MemberIds.member(answer.node()) + "  " + ViewText.logPositions(answer.log()));
+        TextTable table = new TextTable("INDEX", "TERM", "TYPE", "SIZE", "STATE", "DURABLE", "TEXT").wrapLastColumn();
         for (LogEntry entry : answer.entries()) {
             // A majority can commit an entry before this member has written it, so the state does not imply durability.
             String state = entry.applied() ? "applied" : entry.committed() ? "committed" : entry.place();

@@ -37,7 +37,7 @@ public final class MembersView {
     static void pendingRoles(List<Member> members, LineOutput out) {
         for (Member member : members) {
             if (member.pendingRole() != null) {
-                out.line(Printable.line(MemberIds.member(member.id()) + " " + pendingRole(member.pendingRole())));
+                out.message(Printable.line(MemberIds.member(member.id()) + " " + pendingRole(member.pendingRole())));
             }
         }
     }
@@ -46,7 +46,7 @@ public final class MembersView {
     public static void changed(MembersResponse answer, LineOutput out) {
         print(answer, out);
         if (answer.note() != null) {
-            out.line(Printable.line(answer.note()));
+            out.message(Printable.line(answer.note()));
         }
     }
 
@@ -62,6 +62,6 @@ public final class MembersView {
     }
 
     public static void transferred(TransferResponse answer, LineOutput out) {
-        out.line(MemberIds.member(answer.leader()) + " leads term " + answer.term());
+        out.message(MemberIds.member(answer.leader()) + " leads term " + answer.term());
     }
 }

@@ -58,13 +58,13 @@ public final class StatusView {
         }
         rows.values().forEach(Runnable::run);
         out.table(table);
-        status.busy().forEach(member -> out.line(Style.BAD, MemberIds.member(member.id())
+        status.busy().forEach(member -> out.message(Style.BAD, MemberIds.member(member.id())
                 + " responds, but its raft loop is busy; see 'raftctl why'"));
         for (UnreachableMember member : status.unreachable()) {
-            out.line(Style.BAD, Printable.line(MemberIds.member(member.id()) + ": "
+            out.message(Style.BAD, Printable.line(MemberIds.member(member.id()) + ": "
                     + (member.clientUrl() == null ? "" : member.clientUrl() + ": ") + member.reason()));
             if (leader != null && leader.self().id() == member.id()) {
-                out.line(Style.BAD, MemberIds.member(member.id()) + " is the leader, but can be reached only through another member"
+                out.message(Style.BAD, MemberIds.member(member.id()) + " is the leader, but can be reached only through another member"
                         + nextStep(status, member.id()));
             }
         }
@@ -77,7 +77,7 @@ public final class StatusView {
         FormatLevelView.print(status.members(), out);
         if (status.reportedLeader() != null) {
             out.line("");
-            out.line(Style.BAD, Printable.line(status.reportedLeader().sentence() + nextStep(status, status.reportedLeader().id())));
+            out.message(Style.BAD, Printable.line(status.reportedLeader().sentence() + nextStep(status, status.reportedLeader().id())));
         } else if (leader == null) {
             noLeader(status, out);
         } else {
@@ -96,11 +96,11 @@ public final class StatusView {
         if (clusters.size() < 2) {
             return;
         }
-        out.line(Style.BAD, CauseCode.WRONG_CLUSTER + ": " + SeparateClusters.sentence(clusters));
-        SeparateClusters.lines(clusters).forEach(line -> out.line(Style.BAD, "  " + Printable.line(line)));
-        out.line(SeparateClusters.NEXT);
+        out.message(Style.BAD, CauseCode.WRONG_CLUSTER + ": " + SeparateClusters.sentence(clusters));
+        SeparateClusters.lines(clusters).forEach(line -> out.message(Style.BAD, "  " + Printable.line(line)));
+        out.message(SeparateClusters.NEXT);
         out.line("");
-        out.line(Style.HEADING, Printable.line("cluster " + clusters.getFirst().clusterId() + ":"));
+        out.message(Style.HEADING, Printable.line("cluster " + clusters.getFirst().clusterId() + ":"));
     }
 
     private static void processes(List<StatusResponse> members, LineOutput out) {
@@ -126,7 +126,7 @@ public final class StatusView {
         StoreSize size = store.size();
         int watches = status.members().stream().mapToInt(member -> member.store().watches().count()).sum();
         out.line("");
-        out.line("store: keys " + store.keys() + ", old versions " + size.oldVersions() + ", size " + ViewText.bytes(size.bytes())
+        out.message("store: keys " + store.keys() + ", old versions " + size.oldVersions() + ", size " + ViewText.bytes(size.bytes())
                 + (size.quotaBytes() == 0 ? "" : " of " + ViewText.bytes(size.quotaBytes())) + ", leases " + store.leases() + ", watches "
                 + watches);
         CapacityView.print(status.members(), out);
@@ -137,7 +137,7 @@ public final class StatusView {
     public static void slowWatches(ClusterStatus status, LineOutput out) {
         int behind = status.members().stream().mapToInt(member -> member.store().watches().behind()).sum();
         if (behind > 0) {
-            out.line(Style.BAD, "slow watches: " + behind + "; 'raftctl why --watches' shows them");
+            out.message(Style.BAD, "slow watches: " + behind + "; 'raftctl why --watches' shows them");
         }
     }
 
@@ -149,7 +149,7 @@ public final class StatusView {
                 members.computeIfAbsent(alarm.withoutFacts(), a -> new ArrayList<>()).add(Long.toUnsignedString(member.self().id()));
             }
         }
-        members.forEach((alarm, ids) -> out.line(Style.BAD, Printable.line("ALARM " + alarm.code() + " on member"
+        members.forEach((alarm, ids) -> out.message(Style.BAD, Printable.line("ALARM " + alarm.code() + " on member"
                 + (ids.size() == 1 ? " " : "s ") + String.join(", ", ids) + ": " + alarm.detail() + "; " + alarm.next())));
     }
 
@@ -159,14 +159,14 @@ public final class StatusView {
         List<Long> voters = status.members().stream().max(Comparator.comparingLong(m -> m.log().applied()))
                 .map(m -> m.config().voters()).orElse(List.of());
         if (voters.isEmpty()) {
-            out.line(Style.BAD, "no leader is known, and no member reported the voters; run 'raftctl why' for the reason");
+            out.message(Style.BAD, "no leader is known, and no member reported the voters; run 'raftctl why' for the reason");
             return;
         }
         long busy = status.busy().stream().filter(m -> voters.contains(m.id())).count();
         long ready = status.members().stream().filter(m -> voters.contains(m.self().id())).count();
         long answering = ready + busy;
         int needed = MajorityConfig.quorum(voters.size());
-        out.line(Style.BAD, "no leader is known: " + answering + " of " + voters.size() + " voters "
+        out.message(Style.BAD, "no leader is known: " + answering + " of " + voters.size() + " voters "
                 + (answering == 1 ? "answers" : "answer") + ", an election needs " + needed + "; "
                 + (ready < needed ? "run 'raftctl why' for the reason" : "try again in a few seconds"));
     }
@@ -187,11 +187,11 @@ public final class StatusView {
     private static void peers(StatusResponse leader, LineOutput out) {
         LastCommit commit = leader.activity().lastCommit();
         if (commit != null) {
-            out.line("last commit: entry " + commit.index() + ", " + String.format(Locale.ROOT, "%.1f ms", commit.nanos() / 1e6)
+            out.message("last commit: entry " + commit.index() + ", " + String.format(Locale.ROOT, "%.1f ms", commit.nanos() / 1e6)
                     + " after the leader appended it, " + ViewText.duration(commit.agoMillis()) + " ago");
         }
         out.line("");
-        out.line(Style.HEADING, MemberIds.member(leader.self().id()) + " leads term " + leader.raft().term()
+        out.message(Style.HEADING, MemberIds.member(leader.self().id()) + " leads term " + leader.raft().term()
                 + (leader.raft().leadTransferee() == 0
                         ? ""
                         : " and is transferring leadership to " + Long.toUnsignedString(leader.raft().leadTransferee()))

@@ -27,7 +27,7 @@ public record WatchReport(List<MemberWatches> members) {
     public void print(LineOutput out) {
         int behind = members.stream().mapToInt(member -> member.watches.behind()).sum();
         long compacted = members.stream().mapToLong(member -> member.watches.compacted()).sum();
-        out.line(behind == 0 ? Style.GOOD : Style.BAD, behind == 0
+        out.message(behind == 0 ? Style.GOOD : Style.BAD, behind == 0
                 ? "every watch has reported all changes"
                 : behind + (behind == 1 ? " watch is" : " watches are")
                         + " behind: the client reads changes more slowly than they are made");
@@ -42,10 +42,10 @@ public record WatchReport(List<MemberWatches> members) {
         }
         out.table(table);
         if (behind > 0) {
-            out.line("next      make the client faster, or watch fewer keys; a watch ends when its undelivered changes are compacted");
+            out.message("next      make the client faster, or watch fewer keys; a watch ends when its undelivered changes are compacted");
         }
         if (compacted > 0) {
-            out.line(
+            out.message(
                     "next      after a compaction ends a watch, the client must read its keys again and watch from the revision"
                             + " of that read; keep more history with the members' --auto-compaction-retention");
         }

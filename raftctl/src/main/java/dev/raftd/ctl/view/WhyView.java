@@ -25,10 +25,10 @@ public final class WhyView {
     private WhyView() {}
 
     public static void print(Diagnosis diagnosis, LineOutput out) {
-        out.line(diagnosis.healthy() ? Style.GOOD : Style.BAD, Printable.line(diagnosis.answer()));
-        diagnosis.quorum().forEach(line -> out.line("  " + Printable.line(line)));
+        out.message(diagnosis.healthy() ? Style.GOOD : Style.BAD, Printable.line(diagnosis.answer()));
+        diagnosis.quorum().forEach(line -> out.message("  " + Printable.line(line)));
         if (diagnosis.healthy() && diagnosis.first().code() == CauseCode.IN_FLIGHT) {
-            out.line(Style.GOOD, Printable.line("in progress: " + diagnosis.first().sentence() + "; " + diagnosis.first().next()));
+            out.message(Style.GOOD, Printable.line("in progress: " + diagnosis.first().sentence() + "; " + diagnosis.first().next()));
         } else if (!diagnosis.healthy() || diagnosis.first().code() != CauseCode.NOTHING_WAITS) {
             printFirstCause(diagnosis.first(), out);
         }
@@ -36,15 +36,15 @@ public final class WhyView {
         printOtherCauses(diagnosis, out);
         for (SilentMember silent : diagnosis.silent()) {
             String name = silent.id() == 0 ? silent.url() : MemberIds.member(silent.id());
-            out.line(Style.FAINT, Printable.line(name + " did not answer: " + silent.detail()));
+            out.message(Style.FAINT, Printable.line(name + " did not answer: " + silent.detail()));
         }
     }
 
     /// The script's lines are indented by four spaces, and can be pasted into a shell.
     public static void print(RecoveryAdvice advice, LineOutput out) {
         out.line("");
-        out.line(Style.HEADING, Printable.line("recovery  " + advice.sentence()));
-        advice.evidence().forEach(line -> out.line(Printable.line("          " + line)));
+        out.message(Style.HEADING, Printable.line("recovery  " + advice.sentence()));
+        advice.evidence().forEach(line -> out.message(Printable.line("          " + line)));
         if (!advice.script().isEmpty()) {
             out.line("");
             LineOutput verbatim = out.withNames(UnaryOperator.identity());
@@ -54,14 +54,14 @@ public final class WhyView {
 
     private static void printFirstCause(Cause cause, LineOutput out) {
         out.line("");
-        out.line(Style.HEADING, Printable.line("cause     " + cause.code() + ": " + cause.sentence()));
+        out.message(Style.HEADING, Printable.line("cause     " + cause.code() + ": " + cause.sentence()));
         for (int i = 0; i < cause.evidence().size(); i++) {
-            out.line(Printable.line((i == 0 ? "evidence  " : "          ") + cause.evidence().get(i)));
+            out.message(Printable.line((i == 0 ? "evidence  " : "          ") + cause.evidence().get(i)));
         }
         if (cause.delayMillis() >= DELAY_MILLIS_MIN) {
-            out.line("delay     about " + cause.delayMillis() + " ms");
+            out.message("delay     about " + cause.delayMillis() + " ms");
         }
-        out.line(Printable.line("next      " + cause.next()));
+        out.message(Printable.line("next      " + cause.next()));
     }
 
     private static void printVoters(Diagnosis diagnosis, LineOutput out) {
@@ -69,7 +69,7 @@ public final class WhyView {
             return;
         }
         out.line("");
-        TextTable table = new TextTable("VOTER", "DONE", "REASON", "DETAIL");
+        TextTable table = new TextTable("VOTER", "DONE", "REASON", "DETAIL").wrapLastColumn();
         for (VoterReason voter : diagnosis.voters()) {
             table.row(voter.has() ? Style.PLAIN : Style.BAD, Long.toUnsignedString(voter.id()), ViewText.yesOrNo(voter.has()),
                     voter.code() == null ? "-" : voter.code().toString(), Printable.line(voter.sentence()));
@@ -84,9 +84,9 @@ public final class WhyView {
             return;
         }
         out.line("");
-        out.line(Style.HEADING, "other causes");
+        out.message(Style.HEADING, "other causes");
         for (Cause cause : others) {
-            out.line(Printable.line("  " + cause.code() + ": " + cause.sentence() + "; " + cause.next()));
+            out.message(Printable.line("  " + cause.code() + ": " + cause.sentence() + "; " + cause.next()));
         }
     }
 

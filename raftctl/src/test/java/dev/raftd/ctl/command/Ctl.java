@@ -21,6 +21,7 @@ final class Ctl {
     private Supplier<InputStream> input = InputStream::nullInputStream;
     private Map<String, String> environment = Map.of();
     private boolean terminal;
+    private int columns;
     private boolean patient;
     private boolean realDeadlines;
 
@@ -61,6 +62,12 @@ final class Ctl {
     Ctl onTerminal() {
         terminal = true;
         return this;
+    }
+
+    /// A terminal of 80 columns.
+    Ctl onScreen() {
+        columns = 80;
+        return onTerminal();
     }
 
     /// Uses a timeout that a real member meets even on a busy machine.
@@ -109,7 +116,7 @@ final class Ctl {
         return new Run(status, "", err.toString(StandardCharsets.UTF_8));
     }
 
-    private static LineOutput out(OutputStream bytes) {
-        return new LineOutput(new PrintStream(bytes, false, StandardCharsets.UTF_8), false);
+    private LineOutput out(OutputStream bytes) {
+        return new LineOutput(new PrintStream(bytes, false, StandardCharsets.UTF_8), false, () -> columns);
     }
 }

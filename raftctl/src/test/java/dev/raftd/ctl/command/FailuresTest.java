@@ -223,4 +223,12 @@ class FailuresTest {
         assertThat(run("put", "k", "v", "--if-revision", "0", "-o", "json").err()).contains("\"status\":409",
                 "\"outcome\":\"not-applied\"");
     }
+
+    @Test
+    void aScreenWrapsAnErrorBetweenWords() {
+        assertThat(Ctl.at(member.url()).onScreen().run("get", "k", "l", "more").err()).isEqualTo("""
+                raftctl: usage: too many arguments: 'more'; quote an argument that contains
+                  spaces; see 'raftctl get --help'
+                """);
+    }
 }

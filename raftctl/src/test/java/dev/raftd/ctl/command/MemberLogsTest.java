@@ -53,6 +53,12 @@ class MemberLogsTest {
     }
 
     @Test
+    void aScreenWrapsTheHeaderOfALogBetweenItsFields() {
+        one.on("GET /v1/log?from=1", log(leader, 1, 0, 2));
+        assertThat(Ctl.at(one.url()).onScreen().run("log", "--from", "1").out()).contains("  applied 122\n  stable 120  unstable ");
+    }
+
+    @Test
     void connectChoosesAMemberThatIsNoEndpointAndOnlyKeysFailOver() {
         one.on("GET /v1/log?from=1", log(leader, 1, 0, 2)).on("GET /v1/kv/k", Samples.got(Bytes.utf8("from one")));
         two.on("GET /v1/log?from=1", log(lagging, 1, 0, 2)).hangUp("GET /v1/kv/k").hangUp("GET /v1/ready?last=10");

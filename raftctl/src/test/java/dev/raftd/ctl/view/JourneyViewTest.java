@@ -66,7 +66,8 @@ class JourneyViewTest {
     void drawsAllStagesOnOneTimeAxis() {
         assertThat(printed(80, out -> JourneyView.print(JOURNEY, Glyphs.BLOCKS, out))).isEqualTo("""
                 entry 9  term 2  put "k" "v; #1"
-                committed at 1.45 ms with {1,2} of {1,2,3}, completed by member 2's acknowledgement
+                committed at 1.45 ms with {1,2} of {1,2,3}, completed by member 2's
+                  acknowledgement
                   STAGE                      AT      TOOK  0                             2.00 ms
                 member 1, leader
                 * received                 0 µs           │█                                   │
@@ -121,7 +122,8 @@ class JourneyViewTest {
         Journey journey = new Journey(9, 2, "EntryConfChangeV2", null, 1, 0, 10_000, List.of(), List.of(), joint, List.of(), List.of());
         assertThat(printed(80, out -> JourneyView.print(journey, Glyphs.ASCII, out))).startsWith("""
                 entry 9  term 2  EntryConfChangeV2, compacted
-                committed at 5 us with {1,2} of {1,2,4} and {1,2,3}, completed by a configuration change
+                committed at 5 us with {1,2} of {1,2,4} and {1,2,3}, completed by a
+                  configuration change
                 """);
     }
 
