@@ -115,7 +115,7 @@ final class DevShellIT {
             assertThat(shell.enter("hea\t")).contains("ended: partition");
             assertThat(shell.enter("paus\tlea\t")).containsPattern("\\[paused \\d] raft ");
             assertThat(shell.enter("status")).contains("faults: paused ");
-            assertThat(shell.enter("why")).contains("paused: member ");
+            assertThat(shell.enter("why")).contains("cause     paused");
             shell.type("exit\n");
             shell.waitForEnd();
             assertThat(members).hasSize(3).noneMatch(ProcessHandle::isAlive);

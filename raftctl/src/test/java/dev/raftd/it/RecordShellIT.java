@@ -24,7 +24,8 @@ final class RecordShellIT {
         assertThat(result.status()).as(result.err()).isZero();
         for (Path svg : List.of(fresh, TOP.resolve("docs/images/shell.svg"))) {
             assertThat(DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(svg.toFile()).getDocumentElement().getTextContent())
-                    .containsSubsequence("@keyframes", "> partition leader", "> why", "cause     partition:",
+                    .containsSubsequence("@keyframes", "> partition leader", "> why", "the network between them is cut",
+                            "cause     partition",
                             "next      repair the network",
                             "> heal", "ended: partition");
         }

@@ -63,7 +63,7 @@ final class BundleOpenCommand implements Callable<Integer> {
     public Integer call() throws CommandException {
         return switch (question) {
             case why -> invocation.show(Why.diagnose(read(BundleCommand.EVIDENCE, ClusterEvidence.class), new WhyQuestion.Newest()),
-                    WhyView::print);
+                    WhyView::printHealth);
             case status -> invocation.show(ClusterStatus.of(read(BundleCommand.EVIDENCE, ClusterEvidence.class)), StatusView::print);
             case incidents -> invocation.show(new IncidentReport(0, List.of(read(BundleCommand.INCIDENTS, IncidentsResponse[].class)),
                     List.of()), IncidentsView::print);

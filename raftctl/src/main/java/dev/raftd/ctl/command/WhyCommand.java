@@ -128,7 +128,7 @@ final class WhyCommand implements Callable<Integer> {
         WhyReport report = WhyReport.of(diagnosis, evidence, cluster, survey.liveEndpoints());
         long term = LostEntries.currentTerm(evidence);
         return invocation.showNamed(new ReportWithTerm(report, term == 0 ? null : term), evidence, (_, out) -> {
-            report.print(out);
+            report.print(question, out);
             if (!evidence.evidence().isEmpty()) {
                 StatusView.slowWatches(ClusterStatus.of(evidence), out);
             }

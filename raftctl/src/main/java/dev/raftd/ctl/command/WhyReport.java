@@ -16,6 +16,7 @@ import dev.raftd.why.CauseCode;
 import dev.raftd.why.ClusterEvidence;
 import dev.raftd.why.Diagnosis;
 import dev.raftd.why.PlaceTrouble;
+import dev.raftd.why.Why.WhyQuestion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -78,8 +79,12 @@ record WhyReport(@JsonUnwrapped Diagnosis diagnosis, @JsonInclude(JsonInclude.In
                 .anyMatch(exit -> exit.code().equals("corrupt"));
     }
 
-    void print(LineOutput out) {
-        WhyView.print(diagnosis, out);
+    void print(WhyQuestion question, LineOutput out) {
+        if (question instanceof WhyQuestion.Newest) {
+            WhyView.printHealth(diagnosis, out);
+        } else {
+            WhyView.print(diagnosis, out);
+        }
         if (recovery != null) {
             WhyView.print(recovery, out);
         }

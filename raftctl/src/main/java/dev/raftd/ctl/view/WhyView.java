@@ -1,6 +1,5 @@
 package dev.raftd.ctl.view;
 
-import java.util.function.UnaryOperator;
 import dev.raftd.MemberIds;
 import dev.raftd.api.RecoveryAdvice;
 import dev.raftd.ctl.output.LineOutput;
@@ -15,6 +14,8 @@ import dev.raftd.why.Diagnosis.VoterReason;
 import dev.raftd.why.Diagnosis;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// A diagnosis: the answer, the first cause with its evidence and next step, a reason for each voter, and the other causes.
 public final class WhyView {
@@ -24,14 +25,40 @@ public final class WhyView {
 
     private WhyView() {}
 
+    /// Begins with the answer to a question about one entry, or about reads.
     public static void print(Diagnosis diagnosis, LineOutput out) {
-        out.message(diagnosis.healthy() ? Style.GOOD : Style.BAD, Printable.line(diagnosis.answer()));
-        diagnosis.quorum().forEach(line -> out.message("  " + Printable.line(line)));
-        if (diagnosis.healthy() && diagnosis.first().code() == CauseCode.IN_FLIGHT) {
-            out.message(Style.GOOD, Printable.line("in progress: " + diagnosis.first().sentence() + "; " + diagnosis.first().next()));
-        } else if (!diagnosis.healthy() || diagnosis.first().code() != CauseCode.NOTHING_WAITS) {
-            printFirstCause(diagnosis.first(), out);
+        printAnswer(diagnosis, diagnosis.healthy() ? Style.GOOD : Style.BAD, out);
+        printFirstCause(diagnosis, "", out);
+        if (!diagnosis.voters().isEmpty()) {
+            out.line("");
         }
+        printDetails(diagnosis, out);
+    }
+
+    /// On a screen, begins with the same verdict as the page, because the newest entry can be applied everywhere during an outage.
+    public static void printHealth(Diagnosis diagnosis, LineOutput out) {
+        if (!out.isScreen()) {
+            print(diagnosis, out);
+            return;
+        }
+        // the diagnosis blames a member only after it has missed some heartbeats
+        Optional<String> justLost = diagnosis.silent().stream().filter(silent -> diagnosis.healthy() && silent.id() != 0).findFirst()
+                .map(silent -> MemberIds.member(silent.id()) + " does not answer");
+        String verdict = justLost.orElse(diagnosis.headline());
+        out.message(diagnosis.healthy() && justLost.isEmpty() ? Style.GOOD : Style.BAD, Printable.line(verdict));
+        printFirstCause(diagnosis, verdict, out);
+        out.line("");
+        printAnswer(diagnosis, Style.PLAIN, out);
+        printDetails(diagnosis, out);
+    }
+
+    private static void printAnswer(Diagnosis diagnosis, Style style, LineOutput out) {
+        out.message(style, Printable.line(diagnosis.answer()));
+        diagnosis.quorum().stream().filter(line -> !(out.isScreen() && diagnosis.first().sentence().contains(line)))
+                .forEach(line -> out.message("  " + Printable.line(line)));
+    }
+
+    private static void printDetails(Diagnosis diagnosis, LineOutput out) {
         printVoters(diagnosis, out);
         printOtherCauses(diagnosis, out);
         for (SilentMember silent : diagnosis.silent()) {
@@ -52,9 +79,19 @@ public final class WhyView {
         }
     }
 
-    private static void printFirstCause(Cause cause, LineOutput out) {
+    /// @param verdict the line above, which may already contain the cause's sentence
+    private static void printFirstCause(Diagnosis diagnosis, String verdict, LineOutput out) {
+        Cause cause = diagnosis.first();
+        if (diagnosis.healthy() && cause.code() == CauseCode.NOTHING_WAITS) {
+            return;
+        }
+        if (diagnosis.healthy() && cause.code() == CauseCode.IN_FLIGHT) {
+            out.message(Style.GOOD, Printable.line("in progress: " + cause.sentence() + "; " + cause.next()));
+            return;
+        }
         out.line("");
-        out.message(Style.HEADING, Printable.line("cause     " + cause.code() + ": " + cause.sentence()));
+        out.message(Style.HEADING,
+                Printable.line("cause     " + cause.code() + (verdict.contains(cause.sentence()) ? "" : ": " + cause.sentence())));
         for (int i = 0; i < cause.evidence().size(); i++) {
             out.message(Printable.line((i == 0 ? "evidence  " : "          ") + cause.evidence().get(i)));
         }
@@ -68,25 +105,37 @@ public final class WhyView {
         if (diagnosis.voters().isEmpty()) {
             return;
         }
-        out.line("");
         TextTable table = new TextTable("VOTER", "DONE", "REASON", "DETAIL").wrapLastColumn();
         for (VoterReason voter : diagnosis.voters()) {
             table.row(voter.has() ? Style.PLAIN : Style.BAD, Long.toUnsignedString(voter.id()), ViewText.yesOrNo(voter.has()),
-                    voter.code() == null ? "-" : voter.code().toString(), Printable.line(voter.sentence()));
+                    voter.code() == null ? "-" : voter.code().toString(), Printable.line(out.isScreen() ? detail(voter, diagnosis) : voter.sentence()));
         }
         out.table(table);
     }
 
+    /// Refers to a cause instead of repeating it.
+    private static String detail(VoterReason voter, Diagnosis diagnosis) {
+        if (voter.sentence().equals(diagnosis.first().sentence())) {
+            return "see above";
+        }
+        return otherCauses(diagnosis).stream().map(Cause::sentence).anyMatch(voter.sentence()::equals) ? "see below" : voter.sentence();
+    }
+
+    /// The table of voters already shows the entries that are in flight.
+    private static List<Cause> otherCauses(Diagnosis diagnosis) {
+        return diagnosis.causes().stream().skip(1).filter(cause -> cause.code() != CauseCode.IN_FLIGHT).toList();
+    }
+
     private static void printOtherCauses(Diagnosis diagnosis, LineOutput out) {
-        // the table of voters already shows the entries that are in flight
-        List<Cause> others = diagnosis.causes().stream().skip(1).filter(cause -> cause.code() != CauseCode.IN_FLIGHT).toList();
+        List<Cause> others = otherCauses(diagnosis);
         if (others.isEmpty()) {
             return;
         }
         out.line("");
         out.message(Style.HEADING, "other causes");
         for (Cause cause : others) {
-            out.message(Printable.line("  " + cause.code() + ": " + cause.sentence() + "; " + cause.next()));
+            boolean repeatsStep = out.isScreen() && cause.next().equals(diagnosis.first().next());
+            out.message(Printable.line("  " + cause.code() + ": " + cause.sentence() + (repeatsStep ? "" : "; " + cause.next())));
         }
     }
 

@@ -70,6 +70,15 @@ class WhyCommandTest {
     }
 
     @Test
+    void aScreenBeginsWithTheVerdictUnlessTheQuestionIsAboutOneEntry() {
+        one.on("GET /v1/why?index=0", evidence(1, two.url(), 120)).on("GET /v1/why?index=5", evidence(1, two.url(), 120));
+        two.on("GET /v1/why?index=0", evidence(2, two.url(), 100)).on("GET /v1/why?index=5", evidence(2, two.url(), 100));
+        Ctl screen = Ctl.at(one.url()).onScreen();
+        assertThat(screen.run("why").out()).startsWith("member 3 does not answer\nin progress: ");
+        assertThat(screen.run("why", "5").out()).startsWith("entry 5 is ");
+    }
+
+    @Test
     void queriesAnUnreachableLeaderThroughAFollower() {
         String closed = FakeMember.closedUrl();
         Member leader = Samples.member(1, closed, true);
