@@ -41,6 +41,7 @@ final class ClusterLookup implements AutoCloseable {
     private static final Duration COMPLETION_WAIT = Duration.ofSeconds(2);
     private static final Duration COMPLETION_HEDGE_WINDOW = Duration.ofMillis(500);
     private static final int KEYS_MAX = 200;
+    private static final int FAULTS_COLUMNS_MAX = 20;
 
     private final Cluster cluster;
     private final Cluster completion;
@@ -69,12 +70,19 @@ final class ClusterLookup implements AutoCloseable {
         ShellState.Connection chosen = now.connection();
         Cluster members = chosen == null ? cluster.hedgingWithin(wait) : cluster.with(List.of(chosen.endpoint()), cluster.timeout());
         String unreachable = "raft " + (chosen == null ? "" : chosen.label() + " ") + "(unreachable)> ";
-        String faults = now.faults().isEmpty() ? "" : "[" + String.join("; ", now.faults()) + "] ";
+        String faults = faultsPrefix(now.faults());
         AtomicReference<String> provisional = new AtomicReference<>(unreachable);
         promptRequest = executor
                 .submit(() -> text.completeAsync(() -> faults + promptText(members, unreachable, provisional), Runnable::run));
         var _ = await(wait, text);
         return new Prompt(faults + provisional.get(), text);
+    }
+
+    /// Counts the faults if their list would leave too little room for a command. `status` lists them.
+    static String faultsPrefix(List<String> faults) {
+        String list = String.join("; ", faults);
+        boolean isTooLong = faults.size() > 1 && list.length() > FAULTS_COLUMNS_MAX;
+        return faults.isEmpty() ? "" : "[" + (isTooLong ? faults.size() + " faults" : list) + "] ";
     }
 
     private static String promptText(Cluster members, String unreachable, AtomicReference<String> provisional) {

@@ -87,4 +87,12 @@ class ClusterLookupTest {
             assertThat(live.memberIds()).isEmpty();
         }
     }
+
+    @Test
+    void promptCountsFaultsThatWouldFillItsLine() {
+        assertThat(ClusterLookup.faultsPrefix(List.of())).isEmpty();
+        assertThat(ClusterLookup.faultsPrefix(List.of("partition 1,2,3|4,5,6,7"))).isEqualTo("[partition 1,2,3|4,5,6,7] ");
+        assertThat(ClusterLookup.faultsPrefix(List.of("paused 2", "killed 3"))).isEqualTo("[paused 2; killed 3] ");
+        assertThat(ClusterLookup.faultsPrefix(List.of("partition 1|2,3", "delay 2 200ms", "paused 3"))).isEqualTo("[3 faults] ");
+    }
 }
