@@ -110,6 +110,7 @@ final class DevShellIT {
     @Test
     void completesFaultsAndEndsAPausedMemberOnExit() throws Exception {
         try (ShellTerminal shell = open(" --tls")) {
+            assertThat(shell.text()).contains("faults: kill, pause, ").containsPattern("the page .*: https://127.0.0.1:\\d+/");
             List<ProcessHandle> members = ProcessHandle.of(shell.pid()).orElseThrow().children().toList();
             assertThat(shell.enter("partit\t2|3,1\t")).contains("[partition 2|1,3] raft ");
             assertThat(shell.enter("hea\t")).contains("ended: partition");

@@ -1,11 +1,13 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.output.Paragraph;
 import java.util.ArrayList;
 import java.util.List;
-import picocli.CommandLine;
-import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Column;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.UsageMessageSpec;
+import picocli.CommandLine;
 
 /// The tasks by which the help lists the commands.
 enum CommandGroup {
@@ -22,6 +24,7 @@ enum CommandGroup {
     PROGRAM("Use raftctl", "shell", "connect", "clear", "completion", "version", "help");
 
     private static final int NAME_COLUMNS = 15;
+    private static final int TASK_COLUMNS = 21;
 
     private final String heading;
     private final List<String> names;
@@ -38,6 +41,14 @@ enum CommandGroup {
         sections.add(sections.indexOf(UsageMessageSpec.SECTION_KEY_OPTION_LIST_HEADING), UsageMessageSpec.SECTION_KEY_COMMAND_LIST);
         usage.sectionKeys(sections).optionListHeading("%nOptions:%n");
         usage.sectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroup::render);
+    }
+
+    /// One line per group, with only the names of its commands.
+    static void printNames(LineOutput out) {
+        for (CommandGroup group : values()) {
+            String task = group.heading.split(",", 2)[0];
+            Paragraph.lines(task + " ".repeat(TASK_COLUMNS - task.length()), String.join(" ", group.names)).forEach(out::line);
+        }
     }
 
     private static String render(Help help) {

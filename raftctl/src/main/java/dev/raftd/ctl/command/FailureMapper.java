@@ -52,7 +52,9 @@ final class FailureMapper {
     int usage(ParameterException e) {
         CommandLine command = e.getCommandLine();
         String name = command.getCommandSpec().qualifiedName();
-        return report(ExitCode.USAGE, problem("usage", sentence(e) + suggestion(e), "see '" + name + " --help'"));
+        // the help of the root command is several screens long
+        String help = command.getParent() == null && session.err().isScreen() ? name + " help" : name + " --help";
+        return report(ExitCode.USAGE, problem("usage", sentence(e) + suggestion(e), "see '" + help + "'"));
     }
 
     /// Replaces picocli's terms, such as 'positional parameter at index 0', with the names in the command's help.

@@ -1,24 +1,33 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.ctl.output.LineOutput;
 import java.util.List;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.Model.UsageMessageSpec;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine;
 
 @Command(name = "help", description = "Shows help for raftctl or one of its commands.")
 final class HelpCommand implements Callable<Integer> {
+    private static final String FIRST_STEPS = """
+            put KEY VALUE        Writes a key.
+            get KEY              Reads a key.
+            status               Shows who leads, and who lags.
+            why                  Explains what is wrong, and what to do next.
+            """;
+
     private final Invocation invocation;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    @Parameters(arity = "0..*", paramLabel = "COMMAND", description = "Name of the command, followed by its subcommand.")
+    @Parameters(arity = "0..*", paramLabel = "COMMAND", description = "Name of the command, followed by its subcommand. On a terminal, the default is one screen of names; "
+            + "'all' describes every command.")
     private List<String> names = List.of();
 
     HelpCommand(Invocation invocation) {
@@ -27,15 +36,20 @@ final class HelpCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (names.isEmpty() && invocation.session().isTerminal()) {
+            printOverview(invocation.out());
+            return ExitCode.OK;
+        }
+        List<String> path = names.equals(List.of("all")) ? List.of() : names;
         CommandLine command = spec.root().commandLine();
-        for (String name : names) {
+        for (String name : path) {
             CommandLine subcommand = command.getSubcommands().get(name);
             if (subcommand == null) {
                 throw new ParameterException(spec.commandLine(), "unknown command '" + name + "'");
             }
             command = subcommand;
         }
-        if (names.isEmpty() && invocation.session().isShell() && invocation.session().isTerminal()) {
+        if (path.isEmpty() && invocation.session().isShell() && invocation.session().isTerminal()) {
             // the other sections are about starting raftctl, and would push the commands off the screen
             command.setHelpSectionKeys(List.of(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, UsageMessageSpec.SECTION_KEY_OPTION_LIST_HEADING,
                     UsageMessageSpec.SECTION_KEY_OPTION_LIST));
@@ -43,5 +57,14 @@ final class HelpCommand implements Callable<Integer> {
         }
         command.usage(invocation.out().stream());
         return ExitCode.OK;
+    }
+
+    /// Fits 80 columns and 24 rows, together with the prompts before and after it.
+    private static void printOverview(LineOutput out) {
+        out.line(FIRST_STEPS);
+        CommandGroup.printNames(out);
+        out.line("");
+        out.line("Only the shell of 'raftctl dev' can break the cluster.");
+        out.line("'help COMMAND' explains one command; 'help all' describes all, and the options.");
     }
 }

@@ -53,6 +53,10 @@ final class ShellCommand implements Callable<Integer> {
                 Cluster cluster = shell.cluster(settings);
                 out.message(Style.FAINT, "raftctl " + VersionCommand.ProgramVersion.current().raftctl() + " at " + cluster.connected()
                         + "; 'help' lists commands, Ctrl-D exits");
+                if (session.faults() != null) {
+                    out.message(Style.FAINT, "faults: kill, pause, partition, delay, slow-disk, hold-apply; 'heal' ends them");
+                    out.message(Style.FAINT, "the page shows the cluster in a browser: " + cluster.connected() + "/");
+                }
                 return new Shell(new CommandTree(shell), shell.err()).interactive(open.terminal(), cluster, interrupts,
                         HistoryFile.prepare(session.environment()));
             }

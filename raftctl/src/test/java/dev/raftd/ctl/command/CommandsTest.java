@@ -551,6 +551,20 @@ class CommandsTest {
     }
 
     @Test
+    void helpOnATerminalNamesEveryCommandOnOneScreen() {
+        Ctl screen = Ctl.alone().onScreen();
+        String all = screen.run("help", "all").out();
+        assertThat(all).isEqualTo(Ctl.alone().run("help").out());
+        List<String> commands = all.lines().takeWhile(line -> !line.equals("Options:")).filter(line -> line.matches("  [a-z].*"))
+                .map(line -> line.strip().split(" ", 2)[0]).toList();
+        String help = screen.run("help").out();
+        assertThat(help).startsWith("put KEY VALUE ").contains("'help all'");
+        assertThat(help.split("\\s+")).contains("put", "heal").containsAll(commands);
+        assertThat(help.lines()).hasSizeLessThanOrEqualTo(22).allMatch(line -> line.length() <= 80);
+        assertThat(screen.run("frobnicate").err()).endsWith("; see 'raftctl help'\n");
+    }
+
+    @Test
     void helpListsEveryCommandAndExplainsEachOne() {
         Run help = Ctl.alone().run("--help");
         assertThat(help.status()).isZero();
