@@ -58,6 +58,16 @@ final class DevFaultsIT {
     }
 
     @Test
+    void acceptsTheSpellingsThatNewUsersTry() throws Exception {
+        Dist.Result run = dev("put k kept; stop 2; restart 2; restart 3; heal 2; partition 1 2; partition 1 2 | 3; partition 1, 3 2; "
+                + "hold-apply 3; delay 1 10ms; heal 1; heal; get k", "--members=3");
+        assertThat(run.status()).as(run.toString()).isZero();
+        assertThat(run.out()).containsSubsequence("member 2 is killed", "member 2 is restarting", "member 3 is restarting",
+                "member 2 has no fault\n", "between {1} and {2} and {3} are cut", "between {1,2} and {3} are cut",
+                "between {1,3} and {2} are cut", "ended: partition 1,3|2; delay 1 10ms\n", "ended: hold-apply 3\n", "kept\n");
+    }
+
+    @Test
     void theMembersEndIfRaftctlIsKilled(@TempDir Path dir) throws Exception {
         Process shell = new ProcessBuilder(Dist.command("raftctl", "dev", "--members=1", "--data-dir=" + dir)).start();
         try {

@@ -9,7 +9,7 @@ final class CommandAliases {
     /// Commands with an exact equivalent. Help and completion do not show these aliases.
     static final Map<String, String> ALIASES = Map.ofEntries(Map.entry("set", "put"), Map.entry("delete", "del"), Map.entry("rm", "del"),
             Map.entry("list", "ls"), Map.entry("compaction", "compact"), Map.entry("move-leader", "transfer"),
-            Map.entry("member", "members"),
+            Map.entry("member", "members"), Map.entry("stop", "kill"),
             Map.entry("?", "help"));
 
     /// Commands without an exact equivalent. An error message suggests these replacements.

@@ -19,7 +19,8 @@ enum CommandGroup {
     BACKUP("Back up and restore", "snapshot", "backup", "revert", "export", "import"),
     ACCESS("Control access", "user", "role", "auth"),
     EXPERIMENTS("Try and measure", "dev", "lab", "bench"),
-    FAULTS("Break the cluster, in the shell of 'raftctl dev'", "kill", "start", "pause", "resume", "partition", "delay", "slow-disk",
+    FAULTS("Break the cluster, in the shell of 'raftctl dev'", "kill", "start", "restart", "pause", "resume", "partition", "delay",
+            "slow-disk",
             "hold-apply", "heal"),
     PROGRAM("Use raftctl", "shell", "connect", "clear", "completion", "version", "help");
 

@@ -81,6 +81,7 @@ public final class CommandTree implements CommandRunner {
         commands.put("dev", DevCommand::new);
         commands.put("kill", FaultCommand.Kill::new);
         commands.put("start", FaultCommand.Start::new);
+        commands.put("restart", FaultCommand.Restart::new);
         commands.put("pause", FaultCommand.Pause::new);
         commands.put("resume", FaultCommand.Resume::new);
         commands.put("partition", PartitionCommand::new);

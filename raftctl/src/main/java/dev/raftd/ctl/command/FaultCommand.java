@@ -9,11 +9,13 @@ import dev.raftd.ctl.dev.DevMember;
 import dev.raftd.why.CauseCode;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -119,7 +121,7 @@ abstract class FaultCommand implements Callable<Integer> {
         }
     }
 
-    @Command(name = "kill", description = "Ends a member's process with SIGKILL.")
+    @Command(name = "kill", description = {"Ends a member's process with SIGKILL.", "'stop' is another name for this command."})
     static final class Kill extends OnMember {
         Kill(Invocation invocation) {
             super(invocation);
@@ -148,6 +150,21 @@ abstract class FaultCommand implements Callable<Integer> {
                     : member.isAlive() ? "is running already" : "is starting";
             member.start();
             return effect(member, state, Set.of());
+        }
+    }
+
+    @Command(name = "restart", description = "Kills a member, and starts it on the same data.")
+    static final class Restart extends OnMember {
+        Restart(Invocation invocation) {
+            super(invocation);
+        }
+
+        @Override
+        Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
+            DevMember member = member(faults);
+            member.kill();
+            member.start();
+            return effect(member, "is restarting on the same data", Set.of());
         }
     }
 
@@ -250,18 +267,39 @@ abstract class FaultCommand implements Callable<Integer> {
 
     @Command(name = "heal", description = "Ends all faults, and starts killed members.")
     static final class Heal extends FaultCommand {
+        @Parameters(index = "0", arity = "0..1", paramLabel = "ID", converter = MemberArgument.Converter.class, //
+                description = "End only the faults of this member. A partition affects every member, so it ends completely.")
+        private @Nullable MemberArgument argument;
+
         Heal(Invocation invocation) {
             super(invocation);
         }
 
         @Override
-        Effect run(DevFaults faults) throws IOException, InterruptedException {
+        Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
+            if (argument != null) {
+                return healOne(find(argument, faults), faults);
+            }
             List<String> active = faults.active();
             faults.links().heal();
             for (DevMember member : faults.members()) {
                 member.heal();
             }
             return new Effect(active.isEmpty() ? "no fault is active" : "ended: " + String.join("; ", active), Set.of());
+        }
+
+        @SuppressWarnings("deprecation") // deprecated only for other programs
+        private static Effect healOne(DevMember member, DevFaults faults) throws IOException, InterruptedException {
+            List<String> ended = new ArrayList<>(faults.active());
+            faults.links().partition(List.of());
+            faults.links().delay(member.id(), Duration.ZERO);
+            for (DevMember each : faults.members()) {
+                each.inject(DevProtocol.HOLD_CLOCK, 0);
+            }
+            member.heal();
+            ended.removeAll(faults.active());
+            return new Effect(ended.isEmpty() ? MemberIds.member(member.id()) + " has no fault" : "ended: " + String.join("; ", ended),
+                    Set.of());
         }
     }
 }

@@ -27,7 +27,8 @@ final class PartitionCommand extends FaultCommand {
     private static final String EXAMPLE = "for example, use 'partition 1|2,3' or 'partition leader'";
 
     @Parameters(arity = "1..*", paramLabel = "GROUPS", //
-            description = "Ids, names or 'leader', with ',' inside a group and '|' between groups, such as 1|2,3. The remaining members form one more group.")
+            description = "Ids, names or 'leader', with ',' inside a group and '|' between groups, such as 1|2,3. "
+                    + "Without '|', spaces separate the groups. The remaining members form one more group.")
     private List<String> words = List.of();
 
     PartitionCommand(Invocation invocation) {
@@ -57,10 +58,12 @@ final class PartitionCommand extends FaultCommand {
         String text = String.join(" ", words);
         SortedSet<Long> unlisted = new TreeSet<>(faults.ids());
         List<SortedSet<Long>> groups = new ArrayList<>();
-        for (String part : text.split("\\|", -1)) {
+        // '1,2 3' and '1 2 | 3' are the same groups
+        String compact = text.strip().replaceAll("\\s*([,|])\\s*", "$1").replaceAll("\\s+", text.contains("|") ? "," : "|");
+        for (String part : compact.split("\\|", -1)) {
             SortedSet<Long> group = new TreeSet<>();
             for (String word : part.split(",", -1)) {
-                long id = find(argument(word.strip(), text), faults).id();
+                long id = find(argument(word, text), faults).id();
                 if (!unlisted.remove(id)) {
                     throw CommandException.usage("usage", "'" + text + "' names " + MemberIds.member(id) + " twice", EXAMPLE);
                 }
