@@ -17,6 +17,7 @@ import picocli.CommandLine.Command;
                 + "status is that of the last command that failed, or 0.",
         "The lines after 'txn' are its body, up to the third empty line. A script stops if a body is malformed.",
         "Options such as --user apply to all commands of the shell. The history omits lines that contain a password.",
+        "A pasted line may start with 'raftctl' or 'etcdctl'. Unless it names endpoints, it goes to the shell's cluster.",
         "Quoting works as in a POSIX shell, without expansion. There is no redirection, and there are no pipes."})
 final class ShellCommand implements Callable<Integer> {
     private final Invocation invocation;

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 /// password either.
 public final class SecretWords {
     /// Also matches abbreviations and common typing errors.
-    private static final Pattern PASSWORD_OPTION = Pattern.compile("(?is)--?(new-\\w*-?)?(pas|pw|psw|new-user).*");
-    private static final Pattern USER_OPTION = Pattern.compile("(?is)-u.*|--us.*");
+    private static final Pattern PASSWORD_OPTION = Pattern.compile("(?is)--?(new-\\w*-?)?(pas|pw|psw|new-user).*|\\w+CTL_PAS\\w*=.*");
+    private static final Pattern USER_OPTION = Pattern.compile("(?is)-u.*|--us.*|\\w+CTL_USER=.*");
     private static final Pattern URL_WITH_PASSWORD = Pattern.compile("://[^/@]*:[^/]*@");
     /// After these, `user` is a key.
     private static final Set<String> KEY_COMMANDS = Set.of("put", "set", "get", "del", "watch", "lock", "elect");

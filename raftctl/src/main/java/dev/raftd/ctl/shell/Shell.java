@@ -102,7 +102,7 @@ public final class Shell {
         /// The end of a rejected body is unknown, and its remaining lines must not run as commands.
         @Override
         public boolean abortsScript(String line, int status) {
-            boolean aborts = status == USAGE && runner.hasBody(ShellWords.of(line).texts());
+            boolean aborts = status == USAGE && runner.hasBody(PastedLine.of(line).command());
             if (aborts && cluster == null) {
                 err.message("raftctl: the script stops here, because the next lines may belong to the rejected transaction");
             }
@@ -116,15 +116,20 @@ public final class Shell {
             if (words.unclosed() != null) {
                 return reportUnclosedQuote(line);
             }
+            PastedLine pasted = PastedLine.of(line);
             String operator = words.firstOperator(line);
             // as in the lab, the groups of a partition may have spaces between them
-            if (operator != null && !words.texts().getFirst().equals("partition")) {
+            if (operator != null && pasted.command().indexOf("partition") != 0) {
                 err.message(Printable.line("raftctl: usage: this shell has no redirection or pipes ('"
                         + (SecretWords.occurIn(line) ? operator.substring(0, 1) : operator)
                         + "'); run the command in your system shell, or quote the argument"));
                 return USAGE;
             }
-            return words.texts().isEmpty() ? 0 : runner.execute(words.texts(), following);
+            if (pasted.refusal() != null) {
+                err.message(Printable.line("raftctl: usage: " + pasted.refusal() + ", or run the command in your system shell"));
+                return USAGE;
+            }
+            return words.texts().isEmpty() ? 0 : runner.execute(pasted.command(), following);
         }
 
         private int reportUnclosedQuote(String line) {

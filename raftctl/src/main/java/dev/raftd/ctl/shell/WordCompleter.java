@@ -27,7 +27,7 @@ final class WordCompleter {
     private record CompletionContext(CommandSpec command, int positionals, @Nullable OptionSpec optionAwaitingValue) {}
 
     Stream<String> candidates(List<String> before, String word) {
-        CompletionContext context = walk(before);
+        CompletionContext context = walk(before.subList(PastedLine.indexOfProgram(before) + 1, before.size()));
         if (context.optionAwaitingValue != null) {
             return values(context.optionAwaitingValue, word);
         }

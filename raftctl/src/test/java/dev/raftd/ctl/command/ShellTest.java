@@ -138,6 +138,7 @@ class ShellTest {
     @Test
     void historyOmitsLinesWithAPassword() throws IOException {
         Path history = typeWithHistory("get a --user a:s3cret\nuser add a:s3cret\nget user\nuser add a --new-user-password s3cret\n"
+                + "ETCDCTL_USER=a:s3cret etcdctl get a\nRAFTCTL_USER=a RAFTCTL_PASSWORD=s3cret raftctl get a\n"
                 + paste("get a\nget a --user a --password=s3cret") + "user grant-role a b\nexit\n");
         assertThat(Files.readAllLines(history)).map(line -> line.substring(line.indexOf(':') + 1)).containsExactly("get user",
                 "user grant-role a b", "exit");
@@ -233,6 +234,12 @@ class ShellTest {
         assertThat(member.requests().stream().filter(r -> "POST".equals(r.getMethod())).findFirst().orElseThrow().getBody().utf8())
                 .isEqualTo("{\"to\":27}");
         assertThat(sent("PUT")).containsExactly("/v1/kv/two%20words?ifRevision=5");
+    }
+
+    @Test
+    void completesAfterTheNameOfAProgram() throws IOException {
+        type("etcdctl pu" + TAB + "tw" + TAB + "v\nexit\n");
+        assertThat(sent("PUT")).containsExactly("/v1/kv/two%20words");
     }
 
     @Test
