@@ -70,7 +70,10 @@ public record LogComparison(List<MemberLog> members) {
             block.add(index);
         }
         draw(block, grid);
-        out.line(Style.FAINT, LogDiagram.LEGEND);
+        out.message(Style.FAINT, LogDiagram.LEGEND);
+        if (out.isScreen()) {
+            out.message(Style.FAINT, "         t  stored on this member, but not known there to be committed");
+        }
         printDifferences(indexes.stream().filter(index -> !mark(index).isEmpty()).toList(), out);
         members.stream().filter(member -> member.error != null)
                 .forEach(member -> out.message(Style.BAD, Printable.line(MemberIds.member(member.id) + ": " + member.error)));
