@@ -31,6 +31,6 @@ final class ClientsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        return invocation.show(invocation.cluster().clients(window.name()), prefixes ? ClientsView::prefixes : ClientsView::clients);
+        return invocation.showNamed(invocation.cluster().clients(window.name()), prefixes ? ClientsView::prefixes : ClientsView::clients);
     }
 }

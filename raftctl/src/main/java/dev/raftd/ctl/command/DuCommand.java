@@ -34,7 +34,7 @@ final class DuCommand implements Callable<Integer> {
     public Integer call() throws CommandException, RequestException {
         requireWithin("--depth", depth, 0, DEPTH_MAX);
         requireWithin("--limit", limit, 1, LIMIT_MAX);
-        return invocation.show(invocation.cluster().space(Bytes.utf8(prefix), depth, limit), SpaceView::print);
+        return invocation.showNamed(invocation.cluster().space(Bytes.utf8(prefix), depth, limit), SpaceView::print);
     }
 
     private static void requireWithin(String option, int value, int min, int max) throws CommandException {

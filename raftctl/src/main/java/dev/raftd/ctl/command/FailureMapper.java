@@ -132,7 +132,7 @@ final class FailureMapper {
         Problem problem = new Problem(original.kind(), original.status(), original.code(), SecretWords.hide(words, original.detail()),
                 original.outcome(), (exitCode == ExitCode.UNREACHABLE ? shellAdvice(original) : GrantAdvice.next(original)) + suffix,
                 original.requestId());
-        print(problem, invocation.isJson(), session.err());
+        print(problem, invocation.isJson(), invocation.namedErr());
         return exitCode;
     }
 

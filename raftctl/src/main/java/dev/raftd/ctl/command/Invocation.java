@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Context of one command line: the session, and this line's global options, which override the session's defaults.
 final class Invocation {
+    /// An error should not wait long for the members' names.
+    private static final Duration NAMES_TIMEOUT = Duration.ofSeconds(2);
+
     private final Session session;
     private final RootCommand root;
     private final @Nullable TextInput following;
@@ -125,6 +128,16 @@ final class Invocation {
     /// On a terminal, an output that shows members by their names.
     LineOutput named(LineOutput to) throws CommandException {
         return named(to, MemberNames.onDemand(cluster()));
+    }
+
+    /// Standard error, with names on a screen. A command that has failed before it chose a cluster must not contact one.
+    LineOutput namedErr() {
+        LineOutput err = session.err();
+        if (settings == null || !err.isScreen()) {
+            return err;
+        }
+        Cluster all = session.cluster(settings);
+        return named(err, MemberNames.onDemand(all.with(all.endpoints(), NAMES_TIMEOUT).hedgingWithin(NAMES_TIMEOUT.dividedBy(2))));
     }
 
     private LineOutput named(LineOutput to, UnaryOperator<String> names) {

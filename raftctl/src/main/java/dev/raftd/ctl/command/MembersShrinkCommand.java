@@ -202,6 +202,6 @@ final class MembersShrinkCommand implements Callable<Integer> {
     }
 
     private void report(String text) {
-        invocation.session().err().message(Printable.line(text));
+        invocation.namedErr().message(Printable.line(text));
     }
 }

@@ -93,6 +93,9 @@ final class TopCommand implements Callable<Integer> {
         boolean asciiOnly = ascii || !Glyphs.isUtf8(invocation.session().environment());
         Top top = new Top(new StatusPoller(cluster, timeout), cluster, interval, invocation.out().colour(), asciiOnly);
         top.select(view == null ? TopView.MEMBERS : view);
+        if (invocation.session().isTerminal()) {
+            top.showNames();
+        }
         return top;
     }
 

@@ -40,6 +40,11 @@ public final class LineOutput {
         return new LineOutput(stream, colour, columns, idsToNames);
     }
 
+    /// The same output for text that must not change, such as a key that looks like an id.
+    public LineOutput withoutNames() {
+        return withNames(UnaryOperator.identity());
+    }
+
     /// The text as it will be printed, for callers that align it.
     public String named(String text) {
         return names.apply(text);

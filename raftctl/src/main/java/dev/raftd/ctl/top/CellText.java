@@ -14,21 +14,23 @@ import java.util.stream.Collectors;
 final class CellText {
     static final int ID_COLUMNS_MIN = 3;
     private static final int ID_COLUMNS_MAX = 8;
+    private static final int NAME_COLUMNS_MAX = 30;
 
     private CellText() {}
 
-    /// Shortens a long id to its last characters.
-    static String id(long id) {
-        String text = MemberIds.text(id);
-        return text.length() <= ID_COLUMNS_MAX ? text : "…" + text.substring(text.length() - ID_COLUMNS_MAX + 1);
+    /// The member's name or id. A long one is shortened to its last characters.
+    static String id(Frame frame, long id) {
+        String text = frame.names().label(id);
+        int columnsMax = text.equals(MemberIds.text(id)) ? ID_COLUMNS_MAX : NAME_COLUMNS_MAX;
+        return text.length() <= columnsMax ? text : "…" + text.substring(text.length() - columnsMax + 1);
     }
 
-    static String ids(List<Long> ids) {
-        return ids.isEmpty() ? "-" : ids.stream().map(CellText::id).collect(Collectors.joining(" "));
+    static String ids(Frame frame, List<Long> ids) {
+        return ids.isEmpty() ? "-" : ids.stream().map(id -> id(frame, id)).collect(Collectors.joining(" "));
     }
 
     static int idColumns(Frame frame) {
-        return Math.max(ID_COLUMNS_MIN, frame.rows().stream().mapToInt(r -> id(r.id()).length()).max().orElse(0));
+        return Math.max(ID_COLUMNS_MIN, frame.rows().stream().mapToInt(r -> id(frame, r.id()).length()).max().orElse(0));
     }
 
     static int indexColumns(Frame frame, int min) {

@@ -24,35 +24,39 @@ import org.jspecify.annotations.Nullable;
 final class DetailsPanel {
     private static final int LABEL_COLUMNS = 10;
 
+    private final Frame frame;
     private final TextStyle style;
     private final int width;
     private final List<AttributedString> lines = new ArrayList<>();
 
-    private DetailsPanel(TextStyle style, int width) {
+    private DetailsPanel(Frame frame, TextStyle style, int width) {
+        this.frame = frame;
         this.style = style;
         this.width = width;
     }
 
     static List<AttributedString> lines(Frame frame, long id, TextStyle style, int width) {
-        DetailsPanel panel = new DetailsPanel(style, width);
+        DetailsPanel panel = new DetailsPanel(frame, style, width);
         MemberRow row = frame.row(id).orElse(null);
         if (row == null) {
             panel.line("", MemberIds.member(id) + " is no longer part of the cluster");
         } else if (row.status() == null) {
             panel.line(Tone.BAD, "state", CellText.unreachable(row));
         } else {
-            panel.member(row.status(), row.rates(), frame);
+            panel.member(row.status(), row.rates());
         }
         return panel.lines;
     }
 
-    private void member(StatusResponse member, @Nullable Rates rates, Frame frame) {
+    private void member(StatusResponse member, @Nullable Rates rates) {
         member.alarms().forEach(this::alarm);
-        line("role", CellText.role(member) + ", term " + member.raft().term() + ", vote " + CellText.id(member.raft().vote()) + ", leader "
-                + CellText.id(member.raft().lead())
-                + (member.raft().leadTransferee() == 0
-                        ? ""
-                        : ", transferring leadership to " + CellText.id(member.raft().leadTransferee())));
+        line("role",
+                CellText.role(member) + ", term " + member.raft().term() + ", vote " + CellText.id(frame, member.raft().vote())
+                        + ", leader "
+                        + CellText.id(frame, member.raft().lead())
+                        + (member.raft().leadTransferee() == 0
+                                ? ""
+                                : ", transferring leadership to " + CellText.id(frame, member.raft().leadTransferee())));
         line("serves", "clients at " + member.self().clientUrl() + ", members at " + member.self().peerUrl());
         line("raftd", member.self().version() + ", up " + Numbers.duration(member.uptimeMillis() / 1000) + ", data in "
                 + member.self().dataDir());
@@ -68,15 +72,16 @@ final class DetailsPanel {
     }
 
     private void alarm(Alarm alarm) {
-        line(Tone.BAD, "ALARM", alarm.code() + ": " + alarm.detail() + "; " + alarm.next());
+        line(Tone.BAD, "ALARM", alarm.code() + ": " + frame.names().apply(alarm.detail() + "; " + alarm.next()));
     }
 
     private void config(ConfigStatus config) {
         boolean joint = !config.votersOutgoing().isEmpty();
         line("voters",
-                CellText.ids(config.voters()) + (joint ? " and, until the change completes, " + CellText.ids(config.votersOutgoing()) : "")
-                        + "; learners " + CellText.ids(config.learners())
-                        + (config.learnersNext().isEmpty() ? "" : ", then also " + CellText.ids(config.learnersNext())));
+                CellText.ids(frame, config.voters())
+                        + (joint ? " and, until the change completes, " + CellText.ids(frame, config.votersOutgoing()) : "")
+                        + "; learners " + CellText.ids(frame, config.learners())
+                        + (config.learnersNext().isEmpty() ? "" : ", then also " + CellText.ids(frame, config.learnersNext())));
     }
 
     private void log(RaftLogStatus log) {

@@ -3,6 +3,7 @@ package dev.raftd.ctl.top;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.StateName;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.ctl.client.MemberNames;
 import dev.raftd.why.ReportedLeader;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// The data for one screen update.
 ///
 /// @param usage the last content of each view that the user has opened
-record Frame(List<MemberRow> rows, Map<TopView, UsagePanel> usage) {
+record Frame(List<MemberRow> rows, Map<TopView, UsagePanel> usage, MemberNames names) {
+    static final MemberNames NO_NAMES = new MemberNames(List.of());
     static final Frame EMPTY = new Frame(List.of());
 
     Frame {
@@ -25,7 +27,7 @@ record Frame(List<MemberRow> rows, Map<TopView, UsagePanel> usage) {
     }
 
     Frame(List<MemberRow> rows) {
-        this(rows, Map.of());
+        this(rows, Map.of(), NO_NAMES);
     }
 
     /// State of one member.

@@ -32,7 +32,8 @@ final class LogPanel {
         for (MemberRow row : state.sort().sortedRows(frame, state.reversed())) {
             if (row.status() != null) {
                 lines.add(
-                        bar(style.line().put(" ".repeat(idColumns + 1 - CellText.id(row.id()).length()) + CellText.id(row.id()) + " "),
+                        bar(style.line().put(
+                                " ".repeat(idColumns + 1 - CellText.id(frame, row.id()).length()) + CellText.id(frame, row.id()) + " "),
                                 axis,
                                 row.status().log(), style).padTo(gridStart).put(indexGrid.cells(row.status().log())).end());
             }

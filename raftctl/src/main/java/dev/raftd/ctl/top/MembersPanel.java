@@ -42,7 +42,7 @@ final class MembersPanel {
 
     private static Grid<MemberRow> grid(Frame frame, int width) {
         return new Grid<>(List.of(
-                Column.number("ID", CellText.idColumns(frame), 0, row -> CellText.id(row.id())),
+                Column.number("ID", CellText.idColumns(frame), 0, row -> CellText.id(frame, row.id())),
                 Column.text("ROLE", 12, 1, row -> statusCell(row, CellText::role)),
                 Column.number("TERM", 6, 3, row -> statusCell(row, s -> Long.toString(s.raft().term()))),
                 Column.number("LAG", 6, 4, row -> statusCell(row, s -> Numbers.count(frame.lag(s)))),

@@ -49,7 +49,7 @@ final class Painter {
         }
         List<AttributedString> lines = new ArrayList<>(cutOrPad(List.of(header(frame, state)), 1));
         lines.addAll(cutOrPad(body(frame, state), bodyRows()));
-        lines.addAll(cutOrPad(List.of(footer(state)), 1));
+        lines.addAll(cutOrPad(List.of(footer(frame, state)), 1));
         return lines;
     }
 
@@ -89,7 +89,7 @@ final class Painter {
     }
 
     private List<AttributedString> usage(Frame frame, TopView view) {
-        return frame.usage().getOrDefault(view, UsagePanel.WAITING).lines(style, columns);
+        return frame.usage().getOrDefault(view, UsagePanel.WAITING).lines(style, columns, frame.names());
     }
 
     private List<AttributedString> details(Frame frame, long id) {
@@ -129,12 +129,12 @@ final class Painter {
         List<AttributedString> problems = new ArrayList<>();
         Optional<ReportedLeader> reported = frame.reportedLeader();
         if (reported.isPresent()) {
-            problems.add(style.text(Tone.BAD, " " + reported.get().sentence() + "; see 'raftctl why'"));
+            problems.add(style.text(Tone.BAD, " " + frame.names().apply(reported.get().sentence()) + "; see 'raftctl why'"));
         } else if (frame.leader().isEmpty()) {
             problems.add(style.text(Tone.BAD, " no leader known: " + noLeader(frame) + "; see 'raftctl why'"));
         }
         frame.alarms().forEach((alarm, ids) -> problems.add(style.text(Tone.BAD, " " + Printable.line("ALARM " + alarm.code() + " on "
-                + CellText.ids(ids) + ": " + alarm.detail() + "; " + alarm.next()))));
+                + CellText.ids(frame, ids) + ": " + frame.names().apply(alarm.detail() + "; " + alarm.next())))));
         return problems.subList(0, Math.min(problems.size(), PROBLEMS_MAX));
     }
 
@@ -154,8 +154,8 @@ final class Painter {
         if (frame.rows().isEmpty()) {
             return style.text(Tone.HEADING, " waiting for the first response");
         }
-        String leader = frame.leader().map(l -> leader(l.self().id(), l.raft().term()))
-                .or(() -> frame.reportedLeader().map(l -> leader(l.id(), l.term())))
+        String leader = frame.leader().map(l -> leader(frame, l.self().id(), l.raft().term()))
+                .or(() -> frame.reportedLeader().map(l -> leader(frame, l.id(), l.term())))
                 .orElse(", no leader known");
         boolean frozen = state.frozen() != null;
         String subject = state.view() == TopView.MEMBERS
@@ -174,8 +174,8 @@ final class Painter {
         return count + (count == 1 ? " member" : " members");
     }
 
-    private static String leader(long id, long term) {
-        return ", leader " + CellText.id(id) + ", term " + term;
+    private static String leader(Frame frame, long id, long term) {
+        return ", leader " + CellText.id(frame, id) + ", term " + term;
     }
 
     /// Joins as many parts as fit, but always the first one.
@@ -191,30 +191,31 @@ final class Painter {
         return Numbers.count(frame.rows().stream().map(MemberRow::rates).filter(r -> r != null).mapToDouble(rate).sum());
     }
 
-    private AttributedString footer(ViewState state) {
+    private AttributedString footer(Frame frame, ViewState state) {
         return switch (state.mode()) {
-            case Mode.Choose choose -> question(choose);
+            case Mode.Choose choose -> question(frame, choose);
             case Mode.Confirm(long from, long to) -> style.text(Tone.SELECTED,
-                    " transfer leadership from " + CellText.id(from) + " to " + CellText.id(to) + "? y/n ");
+                    " transfer leadership from " + CellText.id(frame, from) + " to " + CellText.id(frame, to) + "? y/n ");
             case Mode.Overview _ -> state.message().isEmpty()
                     ? style.text(Tone.FAINT,
                             joinToFit(columns, "q quit", "? help", "enter open", "s sort", "c clients", "d space", "f freeze", "t transfer",
                                     "z zoom"))
-                    : style.text(Tone.NOTE, " " + Printable.line(state.message()));
+                    : style.text(Tone.NOTE, " " + Printable.line(frame.names().apply(state.message())));
             case Mode.Details(long id, int _) -> style.text(Tone.FAINT,
-                    joinToFit(columns, MemberIds.member(id), "escape back", "up down scroll", "q quit"));
+                    joinToFit(columns, frame.names().apply(MemberIds.member(id)), "escape back", "up down scroll", "q quit"));
             case Mode.Usage _ -> style.text(Tone.FAINT,
                     joinToFit(columns, "q quit", "m members", "c clients", "p prefixes", "d space", "f freeze", "up down scroll"));
             case Mode.Help _ -> style.text(Tone.FAINT, joinToFit(columns, "escape back", "up down scroll", "Ctrl-C quit"));
         };
     }
 
-    private AttributedString question(Mode.Choose choose) {
-        TextStyle.StyledLine line = style.line().put(Tone.SELECTED, " transfer leadership from " + CellText.id(choose.from()) + " to: ");
+    private AttributedString question(Frame frame, Mode.Choose choose) {
+        TextStyle.StyledLine line = style.line().put(Tone.SELECTED,
+                " transfer leadership from " + CellText.id(frame, choose.from()) + " to: ");
         for (int i = 0; i < choose.targets().size(); i++) {
             line.put(i == choose.chosen() ? Tone.SELECTED : Tone.PLAIN, i == choose.chosen()
-                    ? "[" + CellText.id(choose.targets().get(i)) + "]"
-                    : " " + CellText.id(choose.targets().get(i)) + " ");
+                    ? "[" + CellText.id(frame, choose.targets().get(i)) + "]"
+                    : " " + CellText.id(frame, choose.targets().get(i)) + " ");
         }
         return line.put(Tone.FAINT, "  arrows or digit, enter, escape").end();
     }

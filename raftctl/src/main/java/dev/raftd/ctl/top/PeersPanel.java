@@ -35,7 +35,7 @@ final class PeersPanel {
     private static Grid<PeerStatus> grid(Frame frame, int width) {
         int columns = CellText.indexColumns(frame, INDEX_COLUMNS_MIN);
         return new Grid<>(List.of(
-                Column.number("PEER", Math.max(4, CellText.idColumns(frame)), 0, p -> CellText.id(p.id())),
+                Column.number("PEER", Math.max(4, CellText.idColumns(frame)), 0, p -> CellText.id(frame, p.id())),
                 Column.text("STATE", 9, 2, p -> CellText.withoutPrefix(p.state())),
                 Column.number("MATCH", columns, 1, p -> Long.toString(p.match())),
                 Column.number("NEXT", columns, 3, p -> Long.toString(p.next())),

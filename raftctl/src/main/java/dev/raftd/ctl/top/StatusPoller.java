@@ -4,6 +4,7 @@ import dev.raftd.api.Member;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.client.MemberNames;
 import dev.raftd.ctl.client.ParallelRequests.Request;
 import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.ctl.client.RequestException;
@@ -40,7 +41,8 @@ public final class StatusPoller {
 
     private final Cluster cluster;
     private final Duration timeout;
-    private List<Member> members;
+    /// A request thread replaces it.
+    private volatile List<Member> members;
 
     /// Fetches the list of members.
     ///
@@ -50,6 +52,11 @@ public final class StatusPoller {
         this.cluster = cluster;
         this.timeout = timeout;
         members = cluster.members().members();
+    }
+
+    /// The names as of the last poll. Any thread may call this.
+    MemberNames names() {
+        return new MemberNames(members);
     }
 
     /// Asks all members in parallel, and also updates the list of members. The old list stays in use if that request fails.

@@ -1,7 +1,9 @@
 package dev.raftd.ctl.top;
 
+import dev.raftd.MemberIds;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.MemberNames;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Numbers;
@@ -40,6 +42,7 @@ public final class Top {
     private final LinkedBlockingQueue<TopEvent> events = new LinkedBlockingQueue<>(EVENTS_MAX);
     private final ChangeTracker tracker = new ChangeTracker();
     private final Map<TopView, UsagePanel> usage = new EnumMap<>(TopView.class);
+    private boolean showsNames;
     private Frame live = Frame.EMPTY;
     private ViewState state = ViewState.START;
     private volatile @Nullable Screen screen;
@@ -71,6 +74,15 @@ public final class Top {
         state = state.show(view);
     }
 
+    /// Shows the members' names instead of long ids. Programs that read the output expect ids.
+    public void showNames() {
+        showsNames = true;
+    }
+
+    private MemberNames names() {
+        return showsNames ? poller.names() : Frame.NO_NAMES;
+    }
+
     /// Prints the data of one view as JSON, or that of all views if `view` is null.
     public void json(@Nullable TopView view, LineOutput out) throws RequestException {
         out.json(view == null ? TopReport.ofAllViews(poller, usagePoller) : TopReport.of(view, poller, usagePoller));
@@ -79,12 +91,12 @@ public final class Top {
     /// Prints one complete frame, with rates measured over one interval.
     public void once(LineOutput out) throws RequestException {
         if (state.view() != TopView.MEMBERS) {
-            print(usagePoller.fetch(state.view()).lines(style, ONCE_COLUMNS), out);
+            print(usagePoller.fetch(state.view()).lines(style, ONCE_COLUMNS, names()), out);
             return;
         }
         tracker.add(poller.poll());
         LockSupport.parkNanos(interval.toNanos());
-        Frame frame = tracker.add(poller.poll());
+        Frame frame = new Frame(tracker.add(poller.poll()).rows(), usage, names());
         print(Painter.paintFullHeight(frame, style, ONCE_COLUMNS, formatInterval(interval)), out);
     }
 
@@ -143,7 +155,7 @@ public final class Top {
 
     private Frame visibleFrame() {
         Frame frozen = state.frozen();
-        return frozen != null ? frozen : new Frame(live.rows(), usage);
+        return frozen != null ? frozen : new Frame(live.rows(), usage, names());
     }
 
     private boolean readEvents() {
@@ -178,7 +190,7 @@ public final class Top {
     private void transfer(long to) {
         try {
             TransferResponse answer = cluster.transfer(to);
-            publish(new TopEvent.TransferResult("member " + CellText.id(answer.leader()) + " leads term " + answer.term()));
+            publish(new TopEvent.TransferResult(MemberIds.member(answer.leader()) + " leads term " + answer.term()));
         } catch (RequestException e) {
             publish(new TopEvent.TransferResult(e.problem().code() + ": " + e.problem().detail() + "; " + e.problem().next()));
         } catch (RuntimeException e) {

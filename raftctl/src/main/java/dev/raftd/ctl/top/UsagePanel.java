@@ -1,5 +1,6 @@
 package dev.raftd.ctl.top;
 
+import dev.raftd.ctl.client.MemberNames;
 import dev.raftd.ctl.output.LineOutput;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -12,9 +13,10 @@ import org.jline.utils.AttributedString;
 record UsagePanel(Consumer<LineOutput> text) {
     static final UsagePanel WAITING = new UsagePanel(out -> out.line("waiting for the response"));
 
-    List<AttributedString> lines(TextStyle style, int columns) {
+    List<AttributedString> lines(TextStyle style, int columns, MemberNames names) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        text.accept(new LineOutput(new PrintStream(bytes, false, StandardCharsets.UTF_8), style.colour(), () -> columns - 1));
+        text.accept(
+                new LineOutput(new PrintStream(bytes, false, StandardCharsets.UTF_8), style.colour(), () -> columns - 1).withNames(names));
         return bytes.toString(StandardCharsets.UTF_8).lines().map(line -> AttributedString.fromAnsi(" " + style.drawable(line))).toList();
     }
 }

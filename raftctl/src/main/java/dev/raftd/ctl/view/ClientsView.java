@@ -111,7 +111,7 @@ public final class ClientsView {
         }
         if (!isEmpty) {
             out.line("");
-            out.table(table);
+            out.withoutNames().table(table);
         }
         hotKeys(answer.hotKeys(), out);
     }
@@ -128,7 +128,7 @@ public final class ClientsView {
                     .note(mainClient(terms == null ? "" : terms.describe(), key.client()));
         }
         out.line("");
-        out.table(table);
+        out.withoutNames().table(table);
     }
 
     private static String mainClient(String kubernetesTerms, ClientId client) {

@@ -37,7 +37,7 @@ public final class SpaceView {
     public static void print(SpaceResponse space, LineOutput out) {
         SpaceView view = new SpaceView(space);
         view.add(space.root(), "");
-        out.table(view.table);
+        out.withoutNames().table(view.table);
         out.line(MemberIds.member(space.member()) + ", revision " + space.revision() + "; "
                 + (space.growthMillis() == 0
                         ? "growth is not known yet"

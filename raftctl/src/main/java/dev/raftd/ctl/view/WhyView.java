@@ -15,7 +15,6 @@ import dev.raftd.why.Diagnosis;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /// A diagnosis: the answer, the first cause with its evidence and next step, a reason for each voter, and the other causes.
 public final class WhyView {
@@ -74,7 +73,7 @@ public final class WhyView {
         advice.evidence().forEach(line -> out.message(Printable.line("          " + line)));
         if (!advice.script().isEmpty()) {
             out.line("");
-            LineOutput verbatim = out.withNames(UnaryOperator.identity());
+            LineOutput verbatim = out.withoutNames();
             advice.script().forEach(line -> verbatim.line(Printable.line("    " + line)));
         }
     }
@@ -108,7 +107,8 @@ public final class WhyView {
         TextTable table = new TextTable("VOTER", "DONE", "REASON", "DETAIL").wrapLastColumn();
         for (VoterReason voter : diagnosis.voters()) {
             table.row(voter.has() ? Style.PLAIN : Style.BAD, Long.toUnsignedString(voter.id()), ViewText.yesOrNo(voter.has()),
-                    voter.code() == null ? "-" : voter.code().toString(), Printable.line(out.isScreen() ? detail(voter, diagnosis) : voter.sentence()));
+                    voter.code() == null ? "-" : voter.code().toString(),
+                    Printable.line(out.isScreen() ? detail(voter, diagnosis) : voter.sentence()));
         }
         out.table(table);
     }

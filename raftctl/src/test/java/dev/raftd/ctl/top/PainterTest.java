@@ -70,7 +70,7 @@ class PainterTest {
 
     private static Frame withClients() {
         return new Frame(SampleFrames.usual().rows(),
-                Map.of(TopView.CLIENTS, new UsagePanel(out -> ClientsView.clients(UsageSamples.clients(), out))));
+                Map.of(TopView.CLIENTS, new UsagePanel(out -> ClientsView.clients(UsageSamples.clients(), out))), Frame.NO_NAMES);
     }
 
     private static Frame many(int members) {
