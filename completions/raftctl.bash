@@ -197,6 +197,7 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} dev" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} kill" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} start" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} restart" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} pause" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} resume" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} partition" ];    then _picocli_raftctl; return $?; fi
@@ -313,149 +314,151 @@ function _complete_raftctl() {
   local cmds40=(dev)
   local cmds41=(kill)
   local cmds42=(start)
-  local cmds43=(pause)
-  local cmds44=(resume)
-  local cmds45=(partition)
-  local cmds46=(delay)
-  local cmds47=(slow-disk)
-  local cmds48=(hold-apply)
-  local cmds49=(heal)
-  local cmds50=(shell)
-  local cmds51=(connect)
-  local cmds52=(clear)
-  local cmds53=(completion)
-  local cmds54=(version)
-  local cmds55=(help)
-  local cmds56=(lease grant)
-  local cmds57=(lease keep-alive)
-  local cmds58=(lease keepalive)
-  local cmds59=(lease renew)
-  local cmds60=(lease ttl)
-  local cmds61=(lease timetolive)
-  local cmds62=(lease inspect)
-  local cmds63=(lease revoke)
-  local cmds64=(lease list)
-  local cmds65=(endpoint health)
-  local cmds66=(endpoint status)
-  local cmds67=(bundle open)
-  local cmds68=(members list)
-  local cmds69=(members add)
-  local cmds70=(members replace)
-  local cmds71=(members promote)
-  local cmds72=(members remove)
-  local cmds73=(members shrink)
-  local cmds74=(alarm list)
-  local cmds75=(alarm disarm)
-  local cmds76=(limit set)
-  local cmds77=(limit remove)
-  local cmds78=(limit list)
-  local cmds79=(user add)
-  local cmds80=(user delete)
-  local cmds81=(user get)
-  local cmds82=(user list)
-  local cmds83=(user passwd)
-  local cmds84=(user grant-role)
-  local cmds85=(user revoke-role)
-  local cmds86=(role add)
-  local cmds87=(role delete)
-  local cmds88=(role get)
-  local cmds89=(role list)
-  local cmds90=(role grant-permission)
-  local cmds91=(role revoke-permission)
-  local cmds92=(auth enable)
-  local cmds93=(auth disable)
-  local cmds94=(auth status)
-  local cmds95=(record save)
-  local cmds96=(snapshot save)
-  local cmds97=(snapshot status)
-  local cmds98=(snapshot copy)
-  local cmds99=(backup list)
-  local cmds100=(backup verify)
-  local cmds101=(backup accept)
-  local cmds102=(backup take-over)
-  local cmds103=(backup clear-alarm)
-  local cmds104=(follow status)
-  local cmds105=(follow verify)
-  local cmds106=(follow forward)
-  local cmds107=(follow switch)
-  local cmds108=(follow finish)
-  local cmds109=(follow promote)
-  local cmds110=(bench put)
-  local cmds111=(bench get)
-  local cmds112=(lab run)
-  local cmds113=(lab learn)
+  local cmds43=(restart)
+  local cmds44=(pause)
+  local cmds45=(resume)
+  local cmds46=(partition)
+  local cmds47=(delay)
+  local cmds48=(slow-disk)
+  local cmds49=(hold-apply)
+  local cmds50=(heal)
+  local cmds51=(shell)
+  local cmds52=(connect)
+  local cmds53=(clear)
+  local cmds54=(completion)
+  local cmds55=(version)
+  local cmds56=(help)
+  local cmds57=(lease grant)
+  local cmds58=(lease keep-alive)
+  local cmds59=(lease keepalive)
+  local cmds60=(lease renew)
+  local cmds61=(lease ttl)
+  local cmds62=(lease timetolive)
+  local cmds63=(lease inspect)
+  local cmds64=(lease revoke)
+  local cmds65=(lease list)
+  local cmds66=(endpoint health)
+  local cmds67=(endpoint status)
+  local cmds68=(bundle open)
+  local cmds69=(members list)
+  local cmds70=(members add)
+  local cmds71=(members replace)
+  local cmds72=(members promote)
+  local cmds73=(members remove)
+  local cmds74=(members shrink)
+  local cmds75=(alarm list)
+  local cmds76=(alarm disarm)
+  local cmds77=(limit set)
+  local cmds78=(limit remove)
+  local cmds79=(limit list)
+  local cmds80=(user add)
+  local cmds81=(user delete)
+  local cmds82=(user get)
+  local cmds83=(user list)
+  local cmds84=(user passwd)
+  local cmds85=(user grant-role)
+  local cmds86=(user revoke-role)
+  local cmds87=(role add)
+  local cmds88=(role delete)
+  local cmds89=(role get)
+  local cmds90=(role list)
+  local cmds91=(role grant-permission)
+  local cmds92=(role revoke-permission)
+  local cmds93=(auth enable)
+  local cmds94=(auth disable)
+  local cmds95=(auth status)
+  local cmds96=(record save)
+  local cmds97=(snapshot save)
+  local cmds98=(snapshot status)
+  local cmds99=(snapshot copy)
+  local cmds100=(backup list)
+  local cmds101=(backup verify)
+  local cmds102=(backup accept)
+  local cmds103=(backup take-over)
+  local cmds104=(backup clear-alarm)
+  local cmds105=(follow status)
+  local cmds106=(follow verify)
+  local cmds107=(follow forward)
+  local cmds108=(follow switch)
+  local cmds109=(follow finish)
+  local cmds110=(follow promote)
+  local cmds111=(bench put)
+  local cmds112=(bench get)
+  local cmds113=(lab run)
+  local cmds114=(lab learn)
 
-  if CompWordsContainsArray "${cmds113[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
-  if CompWordsContainsArray "${cmds112[@]}"; then _picocli_raftctl_lab_run; return $?; fi
-  if CompWordsContainsArray "${cmds111[@]}"; then _picocli_raftctl_bench_get; return $?; fi
-  if CompWordsContainsArray "${cmds110[@]}"; then _picocli_raftctl_bench_put; return $?; fi
-  if CompWordsContainsArray "${cmds109[@]}"; then _picocli_raftctl_follow_promote; return $?; fi
-  if CompWordsContainsArray "${cmds108[@]}"; then _picocli_raftctl_follow_finish; return $?; fi
-  if CompWordsContainsArray "${cmds107[@]}"; then _picocli_raftctl_follow_switch; return $?; fi
-  if CompWordsContainsArray "${cmds106[@]}"; then _picocli_raftctl_follow_forward; return $?; fi
-  if CompWordsContainsArray "${cmds105[@]}"; then _picocli_raftctl_follow_verify; return $?; fi
-  if CompWordsContainsArray "${cmds104[@]}"; then _picocli_raftctl_follow_status; return $?; fi
-  if CompWordsContainsArray "${cmds103[@]}"; then _picocli_raftctl_backup_clearalarm; return $?; fi
-  if CompWordsContainsArray "${cmds102[@]}"; then _picocli_raftctl_backup_takeover; return $?; fi
-  if CompWordsContainsArray "${cmds101[@]}"; then _picocli_raftctl_backup_accept; return $?; fi
-  if CompWordsContainsArray "${cmds100[@]}"; then _picocli_raftctl_backup_verify; return $?; fi
-  if CompWordsContainsArray "${cmds99[@]}"; then _picocli_raftctl_backup_list; return $?; fi
-  if CompWordsContainsArray "${cmds98[@]}"; then _picocli_raftctl_snapshot_copy; return $?; fi
-  if CompWordsContainsArray "${cmds97[@]}"; then _picocli_raftctl_snapshot_status; return $?; fi
-  if CompWordsContainsArray "${cmds96[@]}"; then _picocli_raftctl_snapshot_save; return $?; fi
-  if CompWordsContainsArray "${cmds95[@]}"; then _picocli_raftctl_record_save; return $?; fi
-  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_raftctl_auth_status; return $?; fi
-  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_raftctl_auth_disable; return $?; fi
-  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_raftctl_auth_enable; return $?; fi
-  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_raftctl_role_revokepermission; return $?; fi
-  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_raftctl_role_grantpermission; return $?; fi
-  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_raftctl_role_list; return $?; fi
-  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_raftctl_role_get; return $?; fi
-  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_raftctl_role_delete; return $?; fi
-  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_raftctl_role_add; return $?; fi
-  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_raftctl_user_revokerole; return $?; fi
-  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_raftctl_user_grantrole; return $?; fi
-  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_raftctl_user_passwd; return $?; fi
-  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_raftctl_user_list; return $?; fi
-  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_raftctl_user_get; return $?; fi
-  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_raftctl_user_delete; return $?; fi
-  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_raftctl_user_add; return $?; fi
-  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_raftctl_limit_list; return $?; fi
-  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_raftctl_limit_remove; return $?; fi
-  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_raftctl_limit_set; return $?; fi
-  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_raftctl_alarm_disarm; return $?; fi
-  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_raftctl_alarm_list; return $?; fi
-  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_raftctl_members_shrink; return $?; fi
-  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_raftctl_members_remove; return $?; fi
-  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_raftctl_members_promote; return $?; fi
-  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_raftctl_members_replace; return $?; fi
-  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_raftctl_members_add; return $?; fi
-  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_raftctl_members_list; return $?; fi
-  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_raftctl_bundle_open; return $?; fi
-  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_raftctl_endpoint_status; return $?; fi
-  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_raftctl_endpoint_health; return $?; fi
-  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_raftctl_lease_list; return $?; fi
-  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_raftctl_lease_revoke; return $?; fi
-  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_raftctl_lease_inspect; return $?; fi
-  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_raftctl_lease_timetolive; return $?; fi
-  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_raftctl_lease_ttl; return $?; fi
-  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_raftctl_lease_renew; return $?; fi
+  if CompWordsContainsArray "${cmds114[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
+  if CompWordsContainsArray "${cmds113[@]}"; then _picocli_raftctl_lab_run; return $?; fi
+  if CompWordsContainsArray "${cmds112[@]}"; then _picocli_raftctl_bench_get; return $?; fi
+  if CompWordsContainsArray "${cmds111[@]}"; then _picocli_raftctl_bench_put; return $?; fi
+  if CompWordsContainsArray "${cmds110[@]}"; then _picocli_raftctl_follow_promote; return $?; fi
+  if CompWordsContainsArray "${cmds109[@]}"; then _picocli_raftctl_follow_finish; return $?; fi
+  if CompWordsContainsArray "${cmds108[@]}"; then _picocli_raftctl_follow_switch; return $?; fi
+  if CompWordsContainsArray "${cmds107[@]}"; then _picocli_raftctl_follow_forward; return $?; fi
+  if CompWordsContainsArray "${cmds106[@]}"; then _picocli_raftctl_follow_verify; return $?; fi
+  if CompWordsContainsArray "${cmds105[@]}"; then _picocli_raftctl_follow_status; return $?; fi
+  if CompWordsContainsArray "${cmds104[@]}"; then _picocli_raftctl_backup_clearalarm; return $?; fi
+  if CompWordsContainsArray "${cmds103[@]}"; then _picocli_raftctl_backup_takeover; return $?; fi
+  if CompWordsContainsArray "${cmds102[@]}"; then _picocli_raftctl_backup_accept; return $?; fi
+  if CompWordsContainsArray "${cmds101[@]}"; then _picocli_raftctl_backup_verify; return $?; fi
+  if CompWordsContainsArray "${cmds100[@]}"; then _picocli_raftctl_backup_list; return $?; fi
+  if CompWordsContainsArray "${cmds99[@]}"; then _picocli_raftctl_snapshot_copy; return $?; fi
+  if CompWordsContainsArray "${cmds98[@]}"; then _picocli_raftctl_snapshot_status; return $?; fi
+  if CompWordsContainsArray "${cmds97[@]}"; then _picocli_raftctl_snapshot_save; return $?; fi
+  if CompWordsContainsArray "${cmds96[@]}"; then _picocli_raftctl_record_save; return $?; fi
+  if CompWordsContainsArray "${cmds95[@]}"; then _picocli_raftctl_auth_status; return $?; fi
+  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_raftctl_auth_disable; return $?; fi
+  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_raftctl_auth_enable; return $?; fi
+  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_raftctl_role_revokepermission; return $?; fi
+  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_raftctl_role_grantpermission; return $?; fi
+  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_raftctl_role_list; return $?; fi
+  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_raftctl_role_get; return $?; fi
+  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_raftctl_role_delete; return $?; fi
+  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_raftctl_role_add; return $?; fi
+  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_raftctl_user_revokerole; return $?; fi
+  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_raftctl_user_grantrole; return $?; fi
+  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_raftctl_user_passwd; return $?; fi
+  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_raftctl_user_list; return $?; fi
+  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_raftctl_user_get; return $?; fi
+  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_raftctl_user_delete; return $?; fi
+  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_raftctl_user_add; return $?; fi
+  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_raftctl_limit_list; return $?; fi
+  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_raftctl_limit_remove; return $?; fi
+  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_raftctl_limit_set; return $?; fi
+  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_raftctl_alarm_disarm; return $?; fi
+  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_raftctl_alarm_list; return $?; fi
+  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_raftctl_members_shrink; return $?; fi
+  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_raftctl_members_remove; return $?; fi
+  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_raftctl_members_promote; return $?; fi
+  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_raftctl_members_replace; return $?; fi
+  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_raftctl_members_add; return $?; fi
+  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_raftctl_members_list; return $?; fi
+  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_raftctl_bundle_open; return $?; fi
+  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_raftctl_endpoint_status; return $?; fi
+  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_raftctl_endpoint_health; return $?; fi
+  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_raftctl_lease_list; return $?; fi
+  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_raftctl_lease_revoke; return $?; fi
+  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_raftctl_lease_inspect; return $?; fi
+  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_raftctl_lease_timetolive; return $?; fi
+  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_raftctl_lease_ttl; return $?; fi
+  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_raftctl_lease_renew; return $?; fi
+  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
   if CompWordsContainsArray "${cmds58[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
-  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
-  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_raftctl_lease_grant; return $?; fi
-  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_raftctl_help; return $?; fi
-  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_raftctl_version; return $?; fi
-  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_raftctl_completion; return $?; fi
-  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_raftctl_clear; return $?; fi
-  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_raftctl_connect; return $?; fi
-  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_raftctl_shell; return $?; fi
-  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_raftctl_heal; return $?; fi
-  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_raftctl_holdapply; return $?; fi
-  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_slowdisk; return $?; fi
-  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_delay; return $?; fi
-  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_partition; return $?; fi
-  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_resume; return $?; fi
-  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_pause; return $?; fi
+  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_raftctl_lease_grant; return $?; fi
+  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_raftctl_help; return $?; fi
+  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_raftctl_version; return $?; fi
+  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_raftctl_completion; return $?; fi
+  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_raftctl_clear; return $?; fi
+  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_raftctl_connect; return $?; fi
+  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_raftctl_shell; return $?; fi
+  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_raftctl_heal; return $?; fi
+  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_raftctl_holdapply; return $?; fi
+  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_raftctl_slowdisk; return $?; fi
+  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_delay; return $?; fi
+  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_partition; return $?; fi
+  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_resume; return $?; fi
+  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_pause; return $?; fi
+  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_restart; return $?; fi
   if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_start; return $?; fi
   if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_kill; return $?; fi
   if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_dev; return $?; fi
@@ -510,7 +513,7 @@ function _picocli_raftctl() {
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
-  local commands="put get del ls du watch txn lease lock elect history revert compact export import status endpoint why watch-health clients bundle top members transfer alarm limit user role auth propose log ready record replay journey snapshot backup follow bench lab dev kill start pause resume partition delay slow-disk hold-apply heal shell connect clear completion version help"
+  local commands="put get del ls du watch txn lease lock elect history revert compact export import status endpoint why watch-health clients bundle top members transfer alarm limit user role auth propose log ready record replay journey snapshot backup follow bench lab dev kill start restart pause resume partition delay slow-disk hold-apply heal shell connect clear completion version help"
   local flag_opts="'--insecure-skip-tls-verify' '-V' '--version' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
@@ -3111,6 +3114,63 @@ function _picocli_raftctl_kill() {
 
 # Generates completions for the options and subcommands of the `start` subcommand.
 function _picocli_raftctl_start() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `restart` subcommand.
+function _picocli_raftctl_restart() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
