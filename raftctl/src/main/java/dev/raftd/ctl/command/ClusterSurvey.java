@@ -62,18 +62,21 @@ final class ClusterSurvey {
     private final Map<Endpoint, Long> attemptMillis = new HashMap<>();
     private final NetworkClock clock;
     /// The overall deadline, on [#clock].
-    private final long endNanos;
+    private long endNanos;
+    /// Whether the overall deadline waits for a slow first answer.
+    private final boolean isPatient;
     private Duration remainingTimeout = REMAINING_TIMEOUT;
 
     private record SurveyedMember(Endpoint endpoint, Attempt<Evidence> attempt, long millis) {}
 
     /// @param index index of the entry in question, 0 for none
     ClusterSurvey(Cluster cluster, long index) {
-        this(cluster, index, UNLIMITED);
+        this(cluster, index, UNLIMITED, false);
     }
 
-    private ClusterSurvey(Cluster cluster, long index, Duration duration) {
+    private ClusterSurvey(Cluster cluster, long index, Duration duration, boolean isPatient) {
         this.cluster = cluster;
+        this.isPatient = isPatient;
         this.index = index;
         clock = cluster.clock();
         endNanos = clock.nanos() + duration.toNanos();
@@ -81,7 +84,13 @@ final class ClusterSurvey {
 
     /// A survey with one overall limit on the time spent waiting for members. A late first answer does not extend it.
     static ClusterSurvey within(Duration duration, Cluster cluster) {
-        return new ClusterSurvey(cluster, 0, duration);
+        return new ClusterSurvey(cluster, 0, duration, false);
+    }
+
+    /// Like [#within], but waits for the first answer until the cluster's timeout, because a slow cluster is not unreachable. A late
+    /// first answer extends the limit for the other members.
+    static ClusterSurvey withinUnlessSlow(Duration duration, Cluster cluster) {
+        return new ClusterSurvey(cluster, 0, duration, true);
     }
 
     /// @throws CommandException if no member answers
@@ -185,7 +194,8 @@ final class ClusterSurvey {
     /// Asks the given endpoints, then every other member listed in the answers.
     private void ask(ParallelRequests<SurveyedMember> requests) throws InterruptedException {
         long startNanos = System.nanoTime();
-        long lastRequestNanos = clock.nanos();
+        long firstRequestNanos = clock.nanos();
+        long lastRequestNanos = firstRequestNanos;
         boolean cancelled = false;
         List<Endpoint> next = cluster.endpoints();
         for (; requests.hasPending() || !next.isEmpty(); next = cancelled ? List.of() : unaskedEndpoints()) {
@@ -196,7 +206,7 @@ final class ClusterSurvey {
             }
             boolean noneAnswered = evidenceById().isEmpty();
             long deadlineNanos = noneAnswered ? endNanos : Math.min(endNanos, lastRequestNanos + remainingTimeout.toNanos());
-            SurveyedMember answer = cancelled
+            SurveyedMember answer = cancelled || (noneAnswered && isPatient)
                     ? requests.take()
                     : clock.await(Duration.ofNanos(deadlineNanos - clock.nanos()), requests::poll);
             if (answer == null) {
@@ -209,6 +219,10 @@ final class ClusterSurvey {
             if (noneAnswered && !evidenceById().isEmpty()) {
                 long firstLatencyNanos = System.nanoTime() - startNanos;
                 remainingTimeout = Duration.ofNanos(Math.max(REMAINING_TIMEOUT.toNanos(), SLOW_FACTOR * firstLatencyNanos));
+                if (isPatient) {
+                    long nowNanos = clock.nanos();
+                    endNanos = Math.max(endNanos, nowNanos + SLOW_FACTOR * (nowNanos - firstRequestNanos));
+                }
             }
         }
         if (cancelled) {

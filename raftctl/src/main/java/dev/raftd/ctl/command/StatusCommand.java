@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
         "STABLE is the last durable index. UNSTABLE shows the entries that are not durable yet. LAG is how far "
                 + "APPLIED is behind the leader's COMMITTED."})
 final class StatusCommand implements Callable<Integer> {
-    /// Keeps the whole command, including JVM startup, under two seconds on an idle machine.
+    /// Keeps the whole command, including JVM startup, under two seconds on an idle machine, if any member answers promptly.
     private static final Duration SURVEY_TIMEOUT = Duration.ofMillis(1_500);
     /// A member needs time for a handshake and to verify a password.
     private static final Duration SECURE_SURVEY_TIMEOUT = Duration.ofSeconds(5);
@@ -33,7 +33,7 @@ final class StatusCommand implements Callable<Integer> {
     public Integer call() throws CommandException {
         Cluster cluster = invocation.cluster();
         Duration timeout = cluster.security().usesTls() || cluster.security().login() != null ? SECURE_SURVEY_TIMEOUT : SURVEY_TIMEOUT;
-        ClusterEvidence evidence = ClusterSurvey.within(timeout, cluster).collect();
+        ClusterEvidence evidence = ClusterSurvey.withinUnlessSlow(timeout, cluster).collect();
         DevFaults faults = invocation.faults();
         return invocation.showNamed(new StatusReport(ClusterStatus.of(evidence), faults == null ? List.of() : faults.active()), evidence,
                 StatusReport::print);

@@ -18,6 +18,7 @@ import dev.raftd.ctl.client.RequestException.RequestFailure;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import mockwebserver3.MockResponse;
 import mockwebserver3.RecordedRequest;
@@ -289,6 +290,19 @@ class ClusterTest {
         two.on(GET, Samples.got(VALUE));
         Cluster cluster = new Cluster(transport, List.of(one.endpoint(), two.endpoint()), Duration.ofMillis(400));
         assertThat(cluster.get(KEY, false).kv().value()).isEqualTo(VALUE);
+    }
+
+    /// The first member answers only after the second has received the same write.
+    @Test
+    void acceptsTheAnswerOfAnEarlierAttemptAfterTheNextHasStarted() throws RequestException {
+        CompletableFuture<Void> repeated = new CompletableFuture<>();
+        one.on(PUT, Samples.WRITTEN).when("/v1/kv/k", repeated::join);
+        two.stall(PUT).when("/v1/kv/k", () -> repeated.complete(null));
+        Cluster cluster = cluster(one, two).hedgingWithin(Duration.ofMillis(20));
+        ApiRequest<WriteResponse> write = cluster.putRequest(KEY, VALUE, WriteResponse.class);
+        assertThat(cluster.send(write)).isEqualTo(Samples.WRITTEN);
+        assertThat(cluster.connected()).isEqualTo(one.endpoint());
+        assertThat(two.requests().getFirst().getHeaders().get(Paths.IDEMPOTENCY_KEY)).isEqualTo(write.id().value());
     }
 
     @Test

@@ -118,10 +118,24 @@ class WhyCommandTest {
     }
 
     @Test
-    void statusDoesNotWaitForASilentClusterUntilTheTimeout() {
+    void statusGivesUpOnASilentClusterAtTheTimeout() {
         one.stall("GET /v1/why?index=0");
-        assertThat(Ctl.at(one.url()).realDeadlines().run("status", "--timeout", "30m").err())
-                .startsWith("raftctl: unreachable: no endpoint answered: " + one.url());
+        Run run = Ctl.at(one.url()).realDeadlines().run("status", "--timeout", "200ms");
+        assertThat(run.err()).startsWith("raftctl: unreachable: no endpoint answered: " + one.url() + ": no answer within 200 ms");
+        assertThat(run.status()).isEqualTo(3);
+    }
+
+    /// Both members answer only after the usual limit of 1.5 s, and the second is asked only after the first has answered.
+    @Test
+    @Tag("full")
+    @Tag("gate")
+    void statusWaitsForASlowCluster() {
+        Member[] members = {Samples.member(1, one.url(), true), Samples.member(2, two.url(), false)};
+        one.slow("GET /v1/why?index=0", Duration.ofMillis(3_000), Samples.evidence(Samples.status(1, 1, 122, 122), members));
+        two.slow("GET /v1/why?index=0", Duration.ofMillis(1_600), Samples.evidence(Samples.status(2, 1, 122, 122), members));
+        Run run = Ctl.at(one.url()).realDeadlines().run("status", "--timeout", "30m");
+        assertThat(run.err()).isEmpty();
+        assertThat(run.out()).contains("\n1   Leader ", "\n2   Follower ").doesNotContain("no answer");
     }
 
     /// The lock delays the request inside the client, like the class loading of a new JVM on a busy machine.
@@ -143,7 +157,7 @@ class WhyCommandTest {
         }
     }
 
-    /// The second member is asked after 700 ms, and the survey ends before the usual time for its answer has passed.
+    /// The second member is asked after 700 ms, so the survey waits less for it than in total.
     @Test
     @Tag("full")
     @Tag("soak-deadlines")
