@@ -102,7 +102,7 @@ public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped 
     /// @param batches            log writer batches that contained entries
     /// @param syncNanos          total time spent in log syncs
     /// @param syncNanosMax       the longest sync
-    /// @param syncNanosMaxRecent the longest sync of the last ten seconds
+    /// @param syncNanosMaxRecent the longest sync of the last ten seconds, without pauses of the process
     public record DiskTotals(long syncs, long batches, long syncNanos, long syncNanosMax, long syncNanosMaxRecent) {}
 
     /// Messages to and from the other members since this one started.

@@ -28,7 +28,7 @@ public final class Counters {
     public final LongAdder deletes = new LongAdder();
     /// Entries without a valid command or configuration change.
     public final LongAdder skipped = new LongAdder();
-    public final SyncTimes syncs = new SyncTimes();
+    public final SyncTimes syncs;
     public final ValueReadTimes valueReads = new ValueReadTimes();
     public final CommitTimes commits = new CommitTimes();
 
@@ -46,4 +46,13 @@ public final class Counters {
     public final AtomicReference<@Nullable EarlyCompaction> earlyCompaction = new AtomicReference<>();
     public final LongAdder snapshotsTaken = new LongAdder();
     public final LongAdder snapshotsInstalled = new LongAdder();
+
+    /// Counters without a raft loop, which know of no stalls.
+    public Counters() {
+        syncs = new SyncTimes((_, _) -> 0);
+    }
+
+    public Counters(LoopMonitor loop) {
+        syncs = new SyncTimes(loop::stalledNanos);
+    }
 }

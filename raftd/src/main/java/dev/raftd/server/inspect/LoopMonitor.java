@@ -20,6 +20,9 @@ public final class LoopMonitor {
     private long applyingSinceNanos;
     private volatile long lastPauseNanos;
     private volatile long lastPauseAtNanos;
+    private volatile Stall lastStall = new Stall(0, 0);
+
+    private record Stall(long fromNanos, long toNanos) {}
 
     /// @param pauseNanosMin a tick with at least this delay means that the process was suspended or starved
     public LoopMonitor(long tickNanos, long pauseNanosMin, LongSupplier nanoTime) {
@@ -33,8 +36,35 @@ public final class LoopMonitor {
         if (tickDueNanos != 0 && nowNanos - tickDueNanos >= tickNanos / 2) {
             recordLateTick(nowNanos, tickDueNanos);
         }
+        long stallNanos = currentStallNanos(nowNanos);
+        if (stallNanos > 0) {
+            lastStall = new Stall(nowNanos - stallNanos, nowNanos);
+        }
         startNanos = nowNanos;
         inTurn = true;
+    }
+
+    /// For how long the process has not run, judged by the missing turns. A turn starts at least once a tick. A long turn may be real
+    /// work, so it counts only from the length at which the member reports a pause.
+    private long currentStallNanos(long nowNanos) {
+        long lastStartNanos = startNanos;
+        if (lastStartNanos == 0) {
+            return 0;
+        }
+        if (inTurn || endNanos - lastStartNanos >= pauseNanosMin) {
+            return nowNanos - lastStartNanos >= pauseNanosMin ? nowNanos - lastStartNanos : 0;
+        }
+        long idleNanos = nowNanos - endNanos;
+        return idleNanos >= 2 * tickNanos ? idleNanos : 0;
+    }
+
+    /// The part of a period that has just ended in which the process did not run, accurate to a tick.
+    public long stalledNanos(long fromNanos, long nowNanos) {
+        // After a stall, the caller may run before the loop does. The loop publishes the stall before its new turn, hence this order.
+        long currentNanos = currentStallNanos(nowNanos);
+        Stall last = lastStall;
+        long endedNanos = Math.min(last.toNanos - last.fromNanos, last.toNanos - fromNanos);
+        return Math.min(Math.max(currentNanos, endedNanos), nowNanos - fromNanos);
     }
 
     private void recordLateTick(long nowNanos, long tickDueNanos) {

@@ -4,8 +4,12 @@ import io.prometheus.metrics.core.metrics.Histogram;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongBinaryOperator;
 
 /// Log sync durations. The log writer writes, any thread reads.
+///
+/// The totals and the metrics have the elapsed time, as in etcd. The figures of the last ten seconds judge the disk, so they omit the time
+/// in which the whole process was stalled.
 public final class SyncTimes {
     private static final long SLOW_NANOS = 1_000_000_000L;
     private static final int HISTORY_SIZE = 5;
@@ -17,7 +21,13 @@ public final class SyncTimes {
     private final LongAccumulator maxNanos = new LongAccumulator(Math::max, 0);
     private final RecentValues recentMaxNanos = new RecentValues(Math::max);
     private final AtomicLongArray historyNanos = new AtomicLongArray(HISTORY_SIZE);
+    private final LongBinaryOperator stalledNanos;
     private volatile long lastNanos;
+
+    /// @param stalledNanos see [LoopMonitor#stalledNanos]
+    SyncTimes(LongBinaryOperator stalledNanos) {
+        this.stalledNanos = stalledNanos;
+    }
 
     /// @param nanos    duration of the sync
     /// @param nowNanos the monotonic time at its end
@@ -28,7 +38,7 @@ public final class SyncTimes {
         count.increment();
         totalNanos.add(nanos);
         maxNanos.accumulate(nanos);
-        recentMaxNanos.add(nanos, nowNanos);
+        recentMaxNanos.add(nanos - stalledNanos.applyAsLong(nowNanos - nanos, nowNanos), nowNanos);
         if (nanos > SLOW_NANOS) {
             slow.increment();
         }

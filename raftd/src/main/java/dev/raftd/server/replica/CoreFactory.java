@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 record CoreFactory(ReplicaConfig config, LongSupplier nanoTime) {
     Instruments instruments(Replica.FlightRecording recording, long commit) {
         ReplicaConfig.ReplicaLimits limits = config.limits();
-        return new Instruments(new Counters(), Alarms.logged(config.self().id()), new Traffic(),
-                new LoopMonitor(config.timing().tickNanos(), config.timing().electionNanos(), nanoTime), new ProcessStalls(),
+        LoopMonitor loop = new LoopMonitor(config.timing().tickNanos(), config.timing().electionNanos(), nanoTime);
+        return new Instruments(new Counters(loop), Alarms.logged(config.self().id()), new Traffic(), loop, new ProcessStalls(),
                 new ReadyRing(config.self().id(), limits.readys().count(), limits.readys().bytes(), CommandText::of),
                 new JourneyRecorder(config.self().id(), config.recording().journeyEntries(), commit, nanoTime),
                 new OverwrittenEntries(config.self().id()),

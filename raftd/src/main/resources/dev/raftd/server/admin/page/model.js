@@ -62,7 +62,7 @@ export class Member {
         const messages = [...frame.sent, ...frame.received].reduce((sum, m) => sum + m.count, 0);
         const total = (this.#samples.at(-1)?.messages ?? 0) + messages;
         this.#samples.push({now, applied: frame.status.log.applied, messages: total, syncs: activity?.syncs ?? 0,
-            syncNanos: activity?.syncNanos ?? 0});
+            syncNanos: activity?.syncNanos ?? 0, longestSyncNanos: activity?.syncNanosMaxRecent ?? Infinity});
         while (this.#samples.length > 2 && this.#samples[1].now < now - RATE_MILLIS) {
             this.#samples.shift();
         }
@@ -80,7 +80,8 @@ export class Member {
         return {
             entries: Math.max(0, last.applied - first.applied) / seconds,
             messages: (last.messages - first.messages) / seconds,
-            syncMillis: syncs > 0 ? (last.syncNanos - first.syncNanos) / syncs / 1e6 : null,
+            // The total includes pauses of the process; the longest sync does not.
+            syncMillis: syncs > 0 ? Math.min((last.syncNanos - first.syncNanos) / syncs, last.longestSyncNanos) / 1e6 : null,
         };
     }
 }
