@@ -16,6 +16,8 @@ const [, , executablePath, members, folder] = process.argv;
 const urls = new Map(members.split(',').map(pair => pair.split('=')).map(([id, url]) => [Number(id), url]));
 const replies = createInterface({input: process.stdin})[Symbol.asyncIterator]();
 const WIDE = {width: 1400, height: 900};
+/** Just wide enough for all columns of the clients. */
+const LAPTOP = {width: 1040, height: 800};
 const NARROW = {width: 500, height: 800};
 const PHONE = {width: 375, height: 800};
 const TIMEOUT_MILLIS = 20_000;
@@ -142,12 +144,13 @@ async function saveScreenshot(page, name) {
 async function checkAppearance(page, name) {
     for (const colorScheme of ['light', 'dark']) {
         await page.emulateMedia({colorScheme});
-        for (const size of [PHONE, NARROW, WIDE]) {
+        for (const size of [PHONE, NARROW, LAPTOP, WIDE]) {
             const variant = `${name}-${size.width}-${colorScheme}`;
             await page.setViewportSize(size);
             await saveScreenshot(page, variant);
             assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${variant} scrolls sideways`);
             assert.deepEqual(await page.evaluate(overflowingCards), [], `cards with numbers of eight digits, ${variant}`);
+            assert.deepEqual(await page.evaluate(overflowingCells), [], `cells of tables, ${variant}`);
             assert.deepEqual(await page.evaluate(poorContrasts), [], `contrast, ${variant}`);
         }
     }
@@ -290,6 +293,7 @@ const checks = {
         await incident(/Member \d leads term \d+.* reported by members? \d/);
         await incident(new RegExp(`Member ${killed} |to member ${killed} `));
         await current.locator('#peak-list li').filter({hasText: /Slowest disk sync: \d+ ms on member \d/}).waitFor();
+        assert.doesNotMatch(await current.locator('#incident-list').textContent(), /\d \w+ ago/);
         await saveScreenshot(current, 'incidents');
     },
 
@@ -379,6 +383,11 @@ function overflowingCards() {
         figures.forEach((dd, i) => dd.textContent = before[i]);
         return overflows;
     }).map(card => card.textContent);
+}
+
+/** Runs in the page. The cells whose text reaches into the next column. */
+function overflowingCells() {
+    return [...document.querySelectorAll('.figures :is(th, td)')].filter(one => one.scrollWidth > one.clientWidth).map(one => one.textContent);
 }
 
 /** The text of the first event of a member's stream. */

@@ -71,11 +71,25 @@ export function viewChecks(url, open) {
             await shows(page, '#client-rows small', MARKUP);
             await shows(page, '#treemap .group', MARKUP);
             await shows(page, '#chart-size .hint', '% of the quota');
+            await page.locator('#chart-size .line[d^=M]').waitFor({state: 'attached'});
             assert.equal(await page.locator('#charts .line[d^=M]').count() >= 3, true);
             await page.locator('#space-rows').getByRole('button', {name: '/registry/'}).click();
             await page.locator('#space-rows').getByRole('button', {name: 'pods/'}).click();
             await shows(page, '#space-rows small', 'pods in namespace default');
             assert.equal(await page.locator('img').count(), 0);
+            await page.context().close();
+        },
+
+        'shows the current size of the store, like the space, instead of the last sample': async () => {
+            const page = await open(url);
+            const samples = await (await fetch(`${url}/v1/incidents/cluster?since=0`)).text();
+            const outdated = samples.replaceAll(/"storeBytes":\d+/g, '"storeBytes":1');
+            await page.route('**/v1/incidents/cluster*', route => route.fulfill({contentType: 'application/json', body: outdated}));
+            await page.reload();
+            await page.locator('#chart-size .line[d^=M]').waitFor({state: 'attached'});
+            await shows(page, '#space-hint', /^\d+ keys with [\d.]+ KiB \(\d+ % of the store\)/);
+            const kibibytes = (await (await fetch(`${url}/v1/status`)).json()).store.size.bytes / 1024;
+            assert.equal(await page.locator('#chart-size .value').textContent(), `${kibibytes.toFixed(kibibytes < 10 ? 1 : 0)} KiB`);
             await page.context().close();
         },
 

@@ -30,6 +30,8 @@ class Chart {
     #kind;
     #points = [];
     #limit = 0;
+    /** A value and its limit that are newer than the samples; null if there are none. */
+    #current = null;
     #value = el('p', {class: 'value'}, '–');
     #note = el('p', {class: 'hint'}, 'no samples yet');
     #top = el('p', {class: 'top'});
@@ -72,11 +74,17 @@ class Chart {
         this.#point(null);
     }
 
+    showCurrent(current) {
+        this.#current = current;
+        this.#point(null);
+    }
+
     /** Shows the value at a position, or the newest one. */
     #point(x) {
-        const point = this.#points.at(x ?? -1);
+        const point = x === null ? this.#current ?? this.#points.at(-1) : this.#points.at(x);
         if (point) {
-            const share = this.#limit > 0 ? `${rate(100 * point.value / this.#limit)} % of the quota` : 'in the last 10 s';
+            const limit = point.limit ?? this.#limit;
+            const share = limit > 0 ? `${rate(100 * point.value / limit)} % of the quota` : 'in the last 10 s';
             text(this.#value, point.value === null ? '–' : this.#kind.format(point.value));
             text(this.#note, x === null ? share : `at ${clock(new Date(point.at)).slice(0, 8)}`);
             attribute(this.#cursor, 'd', x === null ? null : `M${x},0V${HEIGHT}`);
@@ -86,6 +94,11 @@ class Chart {
 
 export class Charts {
     #charts = CHARTS.map(kind => new Chart(kind));
+
+    /** @param store the current size and quota; undefined if they are not known */
+    showStore(store) {
+        this.#charts[CHARTS.findIndex(kind => kind.id === 'size')].showCurrent(store ? {value: store.bytes, limit: store.quotaBytes} : null);
+    }
 
     /** @param samplesByMember a list of samples for each member, oldest first */
     draw(samplesByMember) {

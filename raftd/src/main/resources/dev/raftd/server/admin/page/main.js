@@ -50,8 +50,9 @@ model.addEventListener('event', ({detail}) => events.add(detail));
 const login = new LoginForm();
 new RaftStream(model, login);
 new Health(login);
-new Incidents(new Charts());
-new Space();
+const charts = new Charts();
+new Incidents(charts);
+new Space(charts);
 new Clients();
 
 const tree = new Tree();

@@ -3,7 +3,7 @@
 import {call, Poller} from './api.js';
 import {folders, fromApi, isFolder, shown, toUrl} from './bytes.js';
 import {byId, el, replaceKeepingFocus, text} from './dom.js';
-import {capitalized, count, duration, growth, plural, size} from './format.js';
+import {capitalized, count, duration, growth, plural, rate, size} from './format.js';
 import {describePrefix} from './kubernetes.js';
 import {folderLink} from './tabs.js';
 
@@ -56,26 +56,33 @@ export class Space {
     /** The prefix that the user chose; null until then. */
     #chosen = null;
     #root = null;
+    #charts;
 
-    constructor() {
+    /** @param charts shows the size of the store, which is read together with its parts so that the two agree */
+    constructor(charts) {
+        this.#charts = charts;
         new ResizeObserver(() => this.#drawMap()).observe(this.#map);
     }
 
     async #refresh() {
-        const load = prefix => call(`/v1/space?prefix=${toUrl(prefix)}&depth=2&limit=${PARTS_MAX}`);
-        let {body, problem} = await load(this.#chosen ?? '');
+        const load = prefix => Promise.all([call(`/v1/space?prefix=${toUrl(prefix)}&depth=2&limit=${PARTS_MAX}`), call('/v1/status')]);
+        let [{body, problem}, status] = await load(this.#chosen ?? '');
         // In a store for Kubernetes, the first level is only /registry/.
         const [first, second] = body ? parsed(body.root).parts : [];
         if (this.#chosen === null && first && isFolder(first.prefix) && (second?.bytes ?? 0) < first.bytes / 100) {
-            ({body, problem} = await load(first.prefix));
+            [{body, problem}, status] = await load(first.prefix);
         }
+        const store = status.body?.store.size;
+        this.#charts.showStore(store);
         if (!body) {
             text(byId('space-hint'), `${capitalized(problem.detail)}.`);
             return;
         }
         this.#root = parsed(body.root);
-        const {keys, liveBytes, oldBytes} = this.#root;
-        text(byId('space-hint'), `${plural(keys, 'key')} with ${size(liveBytes)}, and ${size(oldBytes)} in old versions.`);
+        const {keys, bytes, oldBytes} = this.#root;
+        // The store also has leases, and the keys that have another prefix or that the user may not read.
+        const share = store?.bytes > 0 ? ` (${rate(Math.min(100, 100 * bytes / store.bytes))} % of the store)` : '';
+        text(byId('space-hint'), `${plural(keys, 'key')} with ${size(bytes)}${share}, including ${size(oldBytes)} in old versions.`);
         text(byId('growth-title'), body.growthMillis ? `growth in ${duration(body.growthMillis)}` : 'growth');
         byId('space-parts').hidden = this.#root.parts.length === 0;
         this.#drawPath();
