@@ -71,7 +71,7 @@ final class KubeadmIT {
         aMoveIsCancelledFromAnyStep();
         assertThat(read("on-etcd")).isEqualTo(onEtcd);
 
-        assertThat(move(toRaftd + prepare)).contains(RAFTD);
+        assertThat(move(toRaftd + prepare)).contains(RAFTD, "node1 runs raftd\nnode2 runs raftd\nnode3 runs raftd");
         assertThat(paste(first(), "export " + Session.SLOW_CLOCK_VARIABLE + "=1\n" + status)).contains("leader");
         assertThat(read("on-etcd")).isEqualTo(onEtcd);
         String onRaftd = create("on-raftd");
@@ -81,7 +81,7 @@ final class KubeadmIT {
         anUpgradeKeepsTheMembers();
         aNodeLeavesAndJoinsWithThePatch();
 
-        assertThat(move(block("Move back to etcd", 0))).doesNotContain(RAFTD);
+        assertThat(move(block("Move back to etcd", 0))).doesNotContain(RAFTD).contains("node1 runs etcd\nnode2 runs etcd\nnode3 runs etcd");
         assertThat(List.of(read("on-etcd"), read("on-raftd"))).containsExactly(onEtcd, onRaftd);
         create("on-etcd-again");
         assertRefused("timeout 60 etcd --data-dir $WORK/old-data --listen-peer-urls http://127.0.0.1:3380"
@@ -90,6 +90,7 @@ final class KubeadmIT {
 
     private void aMoveDoesNotBeginWithoutWhatItNeeds() throws Exception {
         assertRefused(prepare.replace("99.0.0-raftd.", ""), "the tag must begin with 99.0.0-");
+        assertRefused(prepare.replace("99.0.0-raftd.", "99.0.0-mistyped."), "lacks the image docker.io/library/raftd:99.0.0-mistyped.");
         assertRefused("WORK=/var/lib/etcd/move\n" + prepare, "choose a directory outside /var/lib/etcd");
         assertRefused("curl() { return 7; }; export -f curl\n" + prepare, "must be reachable");
         assertRefused("PATH=/usr/bin /usr/local/bin/" + prepare, "install the missing programs");
@@ -127,8 +128,12 @@ final class KubeadmIT {
 
     /// The first node has started raftd, the second has replaced its data, and the third still runs etcd.
     private void aMoveIsCancelledFromAnyStep() throws Exception {
-        paste(first(), replaceData);
-        paste(first(), startMember.strip() + " raftd:99.0.0-other\n" + startMember);
+        assertThat(paste(first(), replaceData).lines().filter(line -> line.startsWith("next: ")))
+                .containsExactly("next: when all nodes are in this state, run 'start-member'");
+        String startOther = startMember.strip() + " raftd:99.0.0-other\n";
+        assertThat(paste(first(), "! " + startOther)).contains("lacks the image docker.io/library/raftd:99.0.0-other");
+        first().shell("ctr -n k8s.io images tag $(ctr -n k8s.io images ls -q | grep raftd:99) docker.io/library/raftd:99.0.0-other");
+        paste(first(), startOther + startMember);
         assertThat(first().shell("cat " + MANIFESTS + "/etcd.yaml")).contains("image: raftd:99.0.0-other");
         paste(first(), startMember.strip() + prepare.substring(prepare.lastIndexOf(' ')));
         paste(nodes.get(1), replaceData);
@@ -140,7 +145,7 @@ final class KubeadmIT {
         for (KubernetesNode node : nodes) {
             node.await("curl -fks https://127.0.0.1:6443/readyz");
         }
-        assertThat(paste(first(), check)).doesNotContain(RAFTD);
+        assertThat(paste(first(), check)).doesNotContain(RAFTD).startsWith("API server: ok\nNAME").contains("node1 runs etcd");
     }
 
     private void anUpgradeKeepsTheMembers() throws Exception {
