@@ -1,19 +1,25 @@
 package dev.raftd.server.storage;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.SplittableRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Disk space reserved by a file of zeros. When the disk is full, the file is deleted so that votes can be written, snapshots taken and old
-/// segments released. The file is recreated once there is enough space for both the reserve and the log.
+/// Disk space reserved by a file of random bytes; a file system that compresses would store almost nothing for zeros. When the disk is full,
+/// the file is deleted so that votes can be written, snapshots taken and old segments released. The file is recreated once there is enough
+/// space for both the reserve and the log.
 ///
-///     held ── disk full: file deleted ──> missing ── enough space: zeros, sync, rename ──> held
+///     held ── disk full: file deleted ──> missing ── enough space: write, sync, rename ──> held
 ///
 /// While the file is missing, its space still counts as used, so that new entries do not consume it. Thread-safe.
 final class SpaceReserve {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceReserve.class);
     private static final String NAME = "reserve";
     private static final String TEMPORARY_NAME = NAME + SegmentFormat.TEMPORARY_SUFFIX;
+    /// Not below the unit in which btrfs and ZFS usually compress, so repeating these bytes saves them nothing.
+    private static final int PATTERN_BYTES = 1 << 20;
+    private static final int PAGE_BYTES = 4 << 10;
 
     private final Disk root;
     private final long sizeBytes;
@@ -29,19 +35,30 @@ final class SpaceReserve {
         return new SpaceReserve(root, 0);
     }
 
-    /// Adopts the reserve file left by a previous process, or deletes the file if it has a different size.
+    /// Adopts the reserve file left by a previous process, or deletes the file if it has a different size or holds zeros.
     ///
     /// @param sizeBytes 0 for none
     static SpaceReserve open(Disk root, long sizeBytes) throws IOException {
         SpaceReserve reserve = new SpaceReserve(root, sizeBytes);
         for (Disk.FileSize file : root.list()) {
-            if (file.name().equals(NAME) && sizeBytes > 0 && file.sizeBytes() == sizeBytes) {
+            if (file.name().equals(NAME) && sizeBytes > 0 && file.sizeBytes() == sizeBytes && isRandom(root)) {
                 reserve.held = true;
             } else if (file.name().equals(NAME) || file.name().equals(TEMPORARY_NAME)) {
                 root.delete(file.name());
             }
         }
         return reserve;
+    }
+
+    /// Releases up to 0.5.0 wrote zeros. The file holds no data, so an unreadable one is replaced, too.
+    private static boolean isRandom(Disk root) {
+        ByteBuffer start = ByteBuffer.allocate(Long.BYTES);
+        try (DiskFile file = root.open(NAME, Disk.OpenMode.READ)) {
+            DiskIo.read(file, start, 0);
+            return start.getLong(0) != 0;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /// Free space that must not be used because it belongs to the missing reserve.
@@ -84,7 +101,7 @@ final class SpaceReserve {
             return true;
         }
         try (DiskFile file = root.open(TEMPORARY_NAME, Disk.OpenMode.CREATE)) {
-            DiskIo.writeZeros(file, 0, sizeBytes);
+            fill(file);
             file.sync();
             root.rename(TEMPORARY_NAME, NAME);
             root.sync();
@@ -98,5 +115,18 @@ final class SpaceReserve {
         held = true;
         LOG.debug("reserved {} bytes in {}", sizeBytes, root.path(NAME));
         return true;
+    }
+
+    /// Each page differs from all others, because a file system may also store equal pages only once.
+    private void fill(DiskFile file) throws IOException {
+        SplittableRandom random = new SplittableRandom(root.path(NAME).hashCode());
+        ByteBuffer pattern = ByteBuffer.allocate(Math.clamp(sizeBytes, Long.BYTES, PATTERN_BYTES));
+        random.nextBytes(pattern.array());
+        for (long at = 0; at < sizeBytes;) {
+            for (int page = 0; page + Long.BYTES <= pattern.capacity(); page += PAGE_BYTES) {
+                pattern.putLong(page, random.nextLong());
+            }
+            at = DiskIo.write(file, pattern.slice(0, (int) Math.min(pattern.capacity(), sizeBytes - at)), at);
+        }
     }
 }

@@ -13,6 +13,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import java.util.zip.Deflater;
 import org.junit.jupiter.api.Test;
 
 /// With a full disk, entries wait, but the reserve allows votes, snapshots and compaction.
@@ -51,6 +53,34 @@ class SpaceReserveTest {
 
     private static void assertFull(StorageNode node) {
         assertThat(catchThrowableOfType(StorageException.class, node.log()::sync).code()).isEqualTo(StorageFault.NO_SPACE);
+    }
+
+    @Test
+    void neitherCompressionNorDeduplicationShrinksTheReserve() throws IOException {
+        int size = (2 << 20) + 5;
+        assertThat(SpaceReserve.open(disk, size).allocate()).isTrue();
+        ByteBuffer content = ByteBuffer.allocate(size + 1);
+        try (DiskFile file = disk.open("reserve", Disk.OpenMode.READ); Deflater deflater = new Deflater()) {
+            assertThat(DiskIo.read(file, content, 0)).isEqualTo(size);
+            deflater.setInput(content.array(), 0, size);
+            deflater.finish();
+            assertThat(deflater.deflate(new byte[2 * size])).isGreaterThanOrEqualTo(size);
+        }
+        assertThat(IntStream.range(0, size >> 12).mapToObj(page -> content.slice(page << 12, 1 << 12))).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void theZerosOfAnEarlierReleaseAreReplaced() throws IOException {
+        try (DiskFile file = disk.open("reserve", Disk.OpenMode.CREATE)) {
+            DiskIo.writeZeros(file, 0, RESERVE_BYTES);
+        }
+        disk.bytesMax(disk.usedBytes());
+
+        SpaceReserve reserve = SpaceReserve.open(disk, RESERVE_BYTES);
+
+        assertThat(reserve.missingBytes()).isEqualTo(RESERVE_BYTES);
+        assertThat(reserve.allocate()).isTrue();
+        assertThat(SpaceReserve.open(disk, RESERVE_BYTES).heldBytes()).isEqualTo(RESERVE_BYTES);
     }
 
     @Test
