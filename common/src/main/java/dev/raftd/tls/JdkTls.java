@@ -29,8 +29,8 @@ public final class JdkTls {
     /// Must be called before the first use of TLS. A value on the command line wins.
     public static void setProperties() {
         Properties properties = System.getProperties();
-        // no certificate depends on the server's name, and the JDK would refuse names such as etcd_1 and ::1; etcd ignores the others
-        properties.putIfAbsent("jdk.tls.server.disableExtensions", "server_name,max_fragment_length,signature_algorithms_cert");
+        // no certificate depends on the server's name, and the JDK would refuse names such as etcd_1 and ::1; etcd ignores the other
+        properties.putIfAbsent("jdk.tls.server.disableExtensions", "server_name,max_fragment_length");
         properties.putIfAbsent("jdk.tls.maxHandshakeMessageSize", Integer.toString(MESSAGE_BYTES_MAX));
         properties.putIfAbsent("jdk.tls.maxCertificateChainLength", "1024");
     }

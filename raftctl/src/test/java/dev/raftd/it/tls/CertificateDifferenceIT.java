@@ -294,6 +294,9 @@ final class CertificateDifferenceIT {
                 onlyRaftdServes(pair, "final dot", side -> !hello(side, version + "-servername a.test.").isEmpty());
                 onlyRaftdServes(pair, "HTTP/1.0", side -> !hello(side, version + "-alpn http/1.0").isEmpty());
             }
+            // otherwise, a client on a JDK after 25 withholds a certificate that an RSA key has signed
+            expect(true, pair, "names the signatures of certificates",
+                    side -> hello(side, "-tls1_3 -trace").contains("extension_type=signature_algorithms_cert"));
             String otherHash = "-tls1_2 -sigalgs ECDSA+SHA512";
             assertThat(hello(pair.etcd, otherHash)).isNotEmpty();
             assertThat(hello(pair.raftd, otherHash)).isEmpty();
