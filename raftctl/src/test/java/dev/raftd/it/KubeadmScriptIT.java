@@ -54,11 +54,12 @@ final class KubeadmScriptIT {
                             | ls pull | 0 | team/etcd:1           | true  | image: pulling docker.io/team/etcd:1
                             | ls      | 0 | etcd:1.1              | false | lacks the image docker.io/library/etcd:1.1, and ctr could not
             none            | ls      | 0 | etcd:1                | true  | image: docker.io/library/etcd:1 is on this node
-            none            | none    | 0 | etcd:1                | false | cannot tell whether this node has the image etcd:1
-                            |         | 0 | etcd:1                | false | or set SKIP_IMAGE_CHECK=1
+            none            | none    | 0 | etcd:1                | true  | warning: cannot tell whether this node has the image etcd:1
+                            |         | 0 | etcd:1                | true  | warning: cannot tell whether this node has the image etcd:1
                             |         | 1 | etcd:1                | true  | image: etcd:1 is not checked
             """)
-    void acceptsOnlyAnImageThatTheNodeHasOrCanPull(String crictl, String ctr, String skip, String image, boolean isAccepted, String message,
+    void refusesOnlyAnImageThatTheNodeLacksAndCannotPull(String crictl, String ctr, String skip, String image, boolean isAccepted,
+            String message,
             @TempDir Path bin) throws Exception {
         // The PATH has only these programs, so the script reaches no real runtime or cluster.
         for (String program : List.of("grep", "sed", "timeout")) {
@@ -79,9 +80,9 @@ final class KubeadmScriptIT {
         Path link = Files.createSymbolicLink(bin.resolve("raftd-kubeadm"), script);
         Dist.Result result = Dist.run("",
                 List.of("env", "PATH=" + bin, "SKIP_IMAGE_CHECK=" + skip, link.toString(), "prepare", bin + "/move", "etcd", image));
-        assertThat(isAccepted ? result.out() : result.err()).contains(message);
+        assertThat(isAccepted && !message.startsWith("warning") ? result.out() : result.err()).contains(message);
         // after an accepted image, the step fails because this is no node
-        assertThat(result.err().contains("the image")).as(result.err()).isEqualTo(!isAccepted);
+        assertThat(result.err().contains("lacks the image")).as(result.err()).isEqualTo(!isAccepted);
         assertThat(bin.resolve("move")).doesNotExist();
     }
 
