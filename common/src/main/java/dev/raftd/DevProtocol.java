@@ -6,7 +6,8 @@ package dev.raftd;
 @Deprecated
 public final class DevProtocol {
     /// The system property that turns the control on: `ADDRESS,PORT,PORT...`. The member reaches these local peer ports through the relays
-    /// at that address, and reads one `FAULT NUMBER` per line from its standard input. The number 0 ends a fault.
+    /// at that address; `PORT:RELAY_PORT` names a relay with another port. It reads one `FAULT NUMBER` per line from its standard input. The
+    /// number 0 ends a fault.
     public static final String PROPERTY = "raftd.dev";
     /// The number is the delay of each sync in milliseconds.
     public static final String SLOW_DISK = "slow-disk";

@@ -131,7 +131,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyRealDiskAccessesFiles = noClasses()
             .that(resideInAPackage(SERVER + "..")).and()
-            .haveNameNotMatching(".*\\.(RealDisk|DirectoryTarget|RotatingLog|JournalStream)(\\$.*)?")
+            .haveNameNotMatching(".*\\.(RealDisk|DirectoryTarget|RotatingLog)(\\$.*)?")
             .should().dependOnClassesThat().haveFullyQualifiedName("java.nio.file.Files")
             .orShould().dependOnClassesThat().haveFullyQualifiedName("java.nio.channels.FileChannel")
             .orShould().dependOnClassesThat().haveFullyQualifiedName("java.io.RandomAccessFile")

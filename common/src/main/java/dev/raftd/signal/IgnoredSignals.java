@@ -1,8 +1,6 @@
 package dev.raftd.signal;
 
-import java.io.FileInputStream;
-import java.io.IOException;
-import java.io.InputStream;
+import dev.raftd.system.OperatingSystem;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;
@@ -10,7 +8,6 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
-import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /// Undoes an inherited "ignore" of SIGINT and SIGTERM. A script sets it for SIGINT when it starts a program with `&`, and the JVM then
@@ -34,14 +31,10 @@ public final class IgnoredSignals {
 
     /// Reading this file is much faster than the first call of the C library.
     private static long ignoredMask() {
-        try (InputStream in = new FileInputStream("/proc/self/status")) {
-            String status = new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
-            int field = status.indexOf(FIELD);
-            int start = field + FIELD.length();
-            return field < 0 ? 0 : HexFormat.fromHexDigitsToLong(status, start, start + MASK_DIGITS);
-        } catch (IOException notLinux) {
-            return 0;
-        }
+        String status = OperatingSystem.CURRENT.kernelFile("/proc/self/status");
+        int field = status.indexOf(FIELD);
+        int start = field + FIELD.length();
+        return field < 0 ? 0 : HexFormat.fromHexDigitsToLong(status, start, start + MASK_DIGITS);
     }
 
     @SuppressWarnings("restricted") // only the C library can reset a signal

@@ -3,10 +3,8 @@ package dev.raftd.ctl;
 import dev.raftd.api.Bytes;
 import dev.raftd.ctl.command.CallerLocale;
 import dev.raftd.ctl.output.Printable;
-import java.io.IOException;
+import dev.raftd.system.OperatingSystem;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,9 +12,6 @@ import java.util.Map;
 /// Reads the original arguments and variables. The JVM replaces bytes that are not valid in its locale, which would silently change keys,
 /// values and passwords. The launcher chooses UTF-8, but a system may lack that locale. Linux still provides the original bytes.
 final class Arguments {
-    private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
-    private static final Path ENVIRONMENT = Path.of("/proc/self/environ");
-
     private Arguments() {}
 
     /// @throws IllegalArgumentException if an argument is not UTF-8
@@ -24,11 +19,7 @@ final class Arguments {
         if (Arrays.stream(decoded).noneMatch(Arguments::mayBeGarbled)) {
             return decoded;
         }
-        try {
-            return last(decoded, Files.readAllBytes(COMMAND_LINE));
-        } catch (IOException e) {
-            return decoded; // not Linux
-        }
+        return last(decoded, OperatingSystem.CURRENT.kernelFile("/proc/self/cmdline").getBytes(StandardCharsets.ISO_8859_1));
     }
 
     private static boolean mayBeGarbled(String text) {
@@ -48,13 +39,7 @@ final class Arguments {
     }
 
     private static String original(String name, String decoded) {
-        String[] all;
-        try {
-            all = Files.readString(ENVIRONMENT, StandardCharsets.ISO_8859_1).split("\0", -1);
-        } catch (IOException e) {
-            return decoded; // not Linux
-        }
-        for (String variable : all) {
+        for (String variable : OperatingSystem.CURRENT.kernelFile("/proc/self/environ").split("\0", -1)) {
             if (variable.startsWith(name + "=")) {
                 String text = Bytes.of(variable.substring(name.length() + 1).getBytes(StandardCharsets.ISO_8859_1)).asUtf8();
                 if (text == null) {

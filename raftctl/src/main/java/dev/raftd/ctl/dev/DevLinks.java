@@ -2,10 +2,13 @@ package dev.raftd.ctl.dev;
 
 import dev.raftd.DevProtocol;
 import dev.raftd.MemberIds;
+import dev.raftd.system.OperatingSystem;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +22,7 @@ import java.util.stream.Collectors;
 
 /// The links between the members: a [Relay] for each ordered pair, the partition and the delays.
 public final class DevLinks {
-    /// All of 127.0.0.0/8 is local. A relay has its target's port at another address, so it needs no free port of its own.
+    /// Where all of 127.0.0.0/8 is local, a relay has its target's port at another address, so it needs no free port of its own.
     private static final String RELAY_NETWORK = "127.77.0.";
 
     private record Link(long from, long to) {}
@@ -36,8 +39,24 @@ public final class DevLinks {
             for (long to = 1; to <= peerPorts.size(); to++) {
                 if (from != to) {
                     InetSocketAddress target = address(to);
-                    relays.put(new Link(from, to), new Relay(new InetSocketAddress(RELAY_NETWORK + from, target.getPort()), target));
+                    InetSocketAddress own = OperatingSystem.CURRENT.hasLoopbackNetwork()
+                            ? new InetSocketAddress(RELAY_NETWORK + from, target.getPort())
+                            : freeAddress();
+                    relays.put(new Link(from, to), new Relay(own, target));
                 }
+            }
+        }
+    }
+
+    private InetSocketAddress freeAddress() {
+        while (true) {
+            try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                int port = socket.getLocalPort();
+                if (!peerPorts.contains(port) && relays.values().stream().noneMatch(relay -> relay.address().getPort() == port)) {
+                    return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException("no port is free for a relay", e);
             }
         }
     }
@@ -49,8 +68,10 @@ public final class DevLinks {
     /// The option of the JVM that makes a member use the relays and obey raftctl.
     @SuppressWarnings("deprecation") // deprecated only for other programs
     public String javaOption(long id) {
-        return "-D" + DevProtocol.PROPERTY + "=" + RELAY_NETWORK + id
-                + peerPorts.stream().filter(port -> port != address(id).getPort()).map(port -> "," + port).collect(Collectors.joining());
+        return "-D" + DevProtocol.PROPERTY + "=" + (OperatingSystem.CURRENT.hasLoopbackNetwork() ? RELAY_NETWORK + id : "127.0.0.1")
+                + relays.entrySet().stream().filter(entry -> entry.getKey().from == id)
+                        .map(entry -> "," + address(entry.getKey().to).getPort() + ":" + entry.getValue().address().getPort())
+                        .collect(Collectors.joining());
     }
 
     /// Opens the relays to a member if its peer port is open.

@@ -3,6 +3,7 @@ package dev.raftd.ctl.dev;
 import dev.raftd.DevProtocol;
 import dev.raftd.MemberIds;
 import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.system.OperatingSystem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -119,11 +120,7 @@ public final class DevMember {
 
     /// Asks the kernel, because a signal from elsewhere, such as that of `fg`, also resumes the process.
     public boolean isPaused() {
-        try {
-            return isAlive() && Files.readString(Path.of("/proc/" + run.process.pid() + "/status")).contains("State:\tT");
-        } catch (IOException e) {
-            return false; // it has just exited
-        }
+        return isAlive() && OperatingSystem.CURRENT.isStopped(run.process.pid());
     }
 
     /// Starts the process again on the same data, unless it runs.

@@ -40,6 +40,10 @@ final class Relay {
         this.target = target;
     }
 
+    InetSocketAddress address() {
+        return address;
+    }
+
     synchronized void listen() throws IOException {
         if (listener == null) {
             ServerSocket opened = new ServerSocket(address.getPort(), 0, address.getAddress());

@@ -1,16 +1,17 @@
 package dev.raftd.ctl.output;
 
+import dev.raftd.system.OperatingSystem;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /// Standard output that remembers write errors, because `PrintStream` does not report them. Thread-safe.
 public final class StandardOutput extends FilterOutputStream {
-    private static final Path STDOUT_LINK = Path.of("/proc/self/fd/1");
+    private static final int FILE_TYPE = 0170000;
+    private static final int PIPE = 0010000;
+    private static final int SOCKET = 0140000;
 
     private volatile @Nullable IOException failure;
 
@@ -39,19 +40,16 @@ public final class StandardOutput extends FilterOutputStream {
     }
 
     private static boolean isPipe() {
-        return leadsTo("(pipe|socket):.*");
+        try {
+            int type = (int) OperatingSystem.CURRENT.attribute(1, "mode") & FILE_TYPE;
+            return type == PIPE || type == SOCKET;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /// Unlike `System.console()`, this does not depend on standard input.
     public static boolean isTerminal() {
-        return leadsTo("/dev/(pts/|tty|console).*");
-    }
-
-    private static boolean leadsTo(String pattern) {
-        try {
-            return Files.readSymbolicLink(STDOUT_LINK).toString().matches(pattern);
-        } catch (IOException e) {
-            return false;
-        }
+        return OperatingSystem.CURRENT.isOutputTerminal();
     }
 }

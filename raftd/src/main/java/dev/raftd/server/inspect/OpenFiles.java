@@ -2,14 +2,13 @@ package dev.raftd.server.inspect;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.raftd.api.Evidence.Descriptors;
-import java.io.File;
+import dev.raftd.system.OperatingSystem;
 import java.lang.management.ManagementFactory;
 import java.lang.management.OperatingSystemMXBean;
 import org.jspecify.annotations.Nullable;
 
 /// Counts the file descriptors of this process, even if it cannot open another one. Thread-safe.
 public final class OpenFiles {
-    private static final File DIRECTORY = new File("/proc/self/fd");
     private static final OperatingSystemMXBean SYSTEM = ManagementFactory.getOperatingSystemMXBean();
 
     private OpenFiles() {}
@@ -20,8 +19,7 @@ public final class OpenFiles {
             return null;
         }
         long max = os.getMaxFileDescriptorCount();
-        // since Linux 6.2, the size of the directory is the number of its entries
-        long open = DIRECTORY.length();
+        long open = OperatingSystem.CURRENT.openFiles();
         return max < 0 ? null : new Descriptors(open > 0 ? open : listed(os, max), max);
     }
 

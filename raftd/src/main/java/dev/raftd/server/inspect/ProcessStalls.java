@@ -2,12 +2,10 @@ package dev.raftd.server.inspect;
 
 import dev.raftd.api.Evidence;
 import dev.raftd.server.memory.MemoryPlan;
+import dev.raftd.system.OperatingSystem;
 import java.io.File;
-import java.io.FileReader;
-import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -132,12 +130,7 @@ public final class ProcessStalls {
         return from == 0 ? List.of() : List.of(text.substring(from, text.indexOf('\n', from)));
     }
 
-    /// Reads a kernel pseudo-file, which involves no disk I/O.
     private static String text(File file) {
-        try (FileReader reader = new FileReader(file, StandardCharsets.ISO_8859_1)) {
-            return reader.readAllAsString();
-        } catch (IOException e) {
-            return "";
-        }
+        return OperatingSystem.CURRENT.kernelFile(file.getPath());
     }
 }

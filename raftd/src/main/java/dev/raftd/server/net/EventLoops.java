@@ -2,6 +2,7 @@ package dev.raftd.server.net;
 
 import dev.raftd.server.replica.WakeUpBatch;
 import dev.raftd.server.reply.Uncaught;
+import dev.raftd.system.OperatingSystem;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
@@ -25,9 +26,9 @@ public final class EventLoops {
 
     private EventLoops() {}
 
-    /// Why the event loops cannot use epoll; null if they can. Without it, they use the JDK's selector, which is slower.
+    /// Why the event loops cannot use epoll; null if they can, or if the system has none. They then use the JDK's slower selector.
     public static @Nullable String whyNotNative() {
-        Throwable cause = Epoll.unavailabilityCause();
+        Throwable cause = OperatingSystem.CURRENT.hasEpoll() ? Epoll.unavailabilityCause() : null;
         while (cause != null && cause.getCause() != null) {
             cause = cause.getCause();
         }

@@ -1,26 +1,26 @@
 package dev.raftd.server.process;
 
+import dev.raftd.system.OperatingSystem;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.slf4j.event.Level;
 
 /// A standard stream that may lead to systemd's journal, which reads the priority of each line from a prefix such as `<3>`.
 public enum JournalStream {
-    OUT("/proc/self/fd/1"),
-    ERR("/proc/self/fd/2");
+    OUT(1),
+    ERR(2);
 
     private final boolean isConnected;
 
-    JournalStream(String path) {
-        isConnected = isJournal(Path.of(path));
+    JournalStream(int descriptor) {
+        isConnected = isJournal(descriptor);
     }
 
     /// The variable alone proves nothing: a script in a service passes it on, even if it redirects the stream.
-    private static boolean isJournal(Path stream) {
+    private static boolean isJournal(int descriptor) {
         String journal = System.getenv("JOURNAL_STREAM");
+        OperatingSystem system = OperatingSystem.CURRENT;
         try {
-            return journal != null && journal.equals(Files.getAttribute(stream, "unix:dev") + ":" + Files.getAttribute(stream, "unix:ino"));
+            return journal != null && journal.equals(system.attribute(descriptor, "dev") + ":" + system.attribute(descriptor, "ino"));
         } catch (IOException closed) {
             return false;
         }

@@ -3,14 +3,11 @@ package dev.raftd.server.process;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.raftd.api.Evidence.Descriptors;
 import dev.raftd.server.inspect.OpenFiles;
+import dev.raftd.system.OperatingSystem;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.io.BufferedReader;
-import java.io.FileReader;
-import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.util.function.DoubleSupplier;
 
 /// Exports this process's use of resources under the standard Prometheus names. etcd's dashboards and `etcdctl check datascale` read them.
@@ -43,15 +40,8 @@ public final class ProcessMetrics {
 
     /// Parses a line such as `VmRSS:  81234 kB` from Linux's `/proc`. Returns 0 on other systems.
     private static double residentBytes() {
-        try (BufferedReader status = new BufferedReader(new FileReader("/proc/self/status", StandardCharsets.US_ASCII))) {
-            for (String line = status.readLine(); line != null; line = status.readLine()) {
-                if (line.startsWith(RESIDENT)) {
-                    return 1024.0 * Long.parseLong(line.substring(RESIDENT.length(), line.length() - " kB".length()).strip());
-                }
-            }
-        } catch (IOException e) {
-            // not Linux
-        }
-        return 0;
+        return OperatingSystem.CURRENT.kernelFile("/proc/self/status").lines().filter(line -> line.startsWith(RESIDENT))
+                .mapToDouble(line -> 1024.0 * Long.parseLong(line.substring(RESIDENT.length(), line.length() - " kB".length()).strip()))
+                .sum();
     }
 }

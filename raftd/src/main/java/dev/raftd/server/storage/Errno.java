@@ -1,5 +1,6 @@
 package dev.raftd.server.storage;
 
+import dev.raftd.system.OperatingSystem;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
@@ -15,7 +16,7 @@ enum Errno {
     EBUSY(16),
     ENOSPC(28),
     EROFS(30),
-    EDQUOT(System.getProperty("os.name").equals("Linux") ? 122 : 69);
+    EDQUOT(OperatingSystem.CURRENT.quotaErrno());
 
     private static final int TEXT_BYTES_MAX = 1024;
 

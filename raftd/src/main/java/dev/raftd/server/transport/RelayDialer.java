@@ -7,17 +7,20 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
-/// Reaches the other members of `raftctl dev` through its relays. Each member has its own relay address, so raftctl knows both ends of a
+/// Reaches the other members of `raftctl dev` through its relays. Each member has its own relays, so raftctl knows both ends of a
 /// connection even with TLS, and the peer URLs stay as they are.
 public final class RelayDialer extends PeerDialer {
     private final InetAddress relay;
-    private final List<Integer> ports;
+    private final Map<Integer, Integer> relayPorts;
 
     private RelayDialer(PortTls tls, List<String> setting) {
         super(tls);
         relay = InetAddress.ofLiteral(setting.getFirst());
-        ports = setting.stream().skip(1).map(Integer::valueOf).toList();
+        relayPorts = setting.stream().skip(1).map(ports -> List.of(ports.split(":")))
+                .collect(Collectors.toMap(ports -> Integer.valueOf(ports.getFirst()), ports -> Integer.valueOf(ports.getLast())));
     }
 
     /// An ordinary dialer, unless the process was started with [DevProtocol#PROPERTY].
@@ -29,7 +32,7 @@ public final class RelayDialer extends PeerDialer {
 
     @Override
     List<SocketAddress> resolve(PeerUrl url) throws UnknownHostException {
-        boolean isRelayed = url.host().equals("127.0.0.1") && ports.contains(url.port());
-        return isRelayed ? List.of(new InetSocketAddress(relay, url.port())) : super.resolve(url);
+        Integer port = url.host().equals("127.0.0.1") ? relayPorts.get(url.port()) : null;
+        return port != null ? List.of(new InetSocketAddress(relay, port)) : super.resolve(url);
     }
 }

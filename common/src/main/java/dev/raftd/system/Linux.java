@@ -1,0 +1,63 @@
+package dev.raftd.system;
+
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// Answers from `/proc`, which is much faster than the first call of the C library.
+final class Linux implements OperatingSystem {
+    private static final String DESCRIPTORS = "/proc/self/fd";
+
+    @Override
+    public String kernelFile(String path) {
+        try (InputStream in = new FileInputStream(path)) {
+            return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    @Override
+    public boolean isOutputTerminal() {
+        try {
+            return Files.readSymbolicLink(Path.of(DESCRIPTORS, "1")).toString().matches("/dev/(pts/|tty|console).*");
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public Object attribute(int descriptor, String name) throws IOException {
+        return Files.getAttribute(Path.of(DESCRIPTORS, Integer.toString(descriptor)), "unix:" + name);
+    }
+
+    @Override
+    public boolean isStopped(long pid) {
+        return kernelFile("/proc/" + pid + "/status").contains("State:\tT");
+    }
+
+    /// Since Linux 6.2, the size of the directory is the number of its entries.
+    @Override
+    public long openFiles() {
+        return new File(DESCRIPTORS).length();
+    }
+
+    @Override
+    public int quotaErrno() {
+        return 122;
+    }
+
+    @Override
+    public boolean hasEpoll() {
+        return true;
+    }
+
+    @Override
+    public boolean hasLoopbackNetwork() {
+        return true;
+    }
+}
