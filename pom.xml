@@ -39,6 +39,9 @@
 
     <!-- Without these options, the JVM prints warnings, because protobuf, Netty and JLine use Unsafe or native code -->
     <jvm.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.access>
+    <!-- Maven's own options, for the other short-lived JVMs of the build. Those end before the optimizing JIT compiler pays off. The file
+         turns off the other collectors, because a JVM does not start if JAVA_TOOL_OPTIONS names a second one. -->
+    <jvm.short>-XX:VMOptionsFile=${top.dir}/.mvn/jvm.config</jvm.short>
     <!-- With less inlining, the JIT compiler leaves more CPU time to the tests. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:FreqInlineSize=70 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=600 -XX:LoopOptsCount=5 ${jvm.access}</test.jvm>
     <!-- Interrupts a test that hangs and has no @Timeout. Long enough for the slowest machine. -->
@@ -51,6 +54,10 @@
     <!-- Unit tests log the errors that they provoke, so their output goes to files beside their reports. -->
     <test.quiet>true</test.quiet>
     <skip.aot>false</skip.aot>
+    <!-- A JDK for Linux on another processor, for which the build makes a second distribution and its packages. -->
+    <cross.jdk/>
+    <!-- Debian's files for that processor. The image takes its C library and its tools from them. -->
+    <cross.root>target/tools/arm64</cross.root>
     <jmh.proc>none</jmh.proc>
     <maven.test.skip>false</maven.test.skip>
     <!-- The phase of the steps that write target/packages. The profiles 'packages', 'full' and 'campaign' turn them on. -->
@@ -98,8 +105,8 @@
     <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
-    <!-- Tests must not reach a developer's own cluster. -->
-    <test.clientVariables>ETCDCTL_ENDPOINTS,ETCDCTL_CACERT,ETCDCTL_CERT,ETCDCTL_KEY,ETCDCTL_USER,ETCDCTL_PASSWORD,ETCDCTL_INSECURE_SKIP_TLS_VERIFY,RAFTCTL_ENDPOINTS,RAFTCTL_CACERT,RAFTCTL_CERT,RAFTCTL_KEY_FILE,RAFTCTL_USER,RAFTCTL_PASSWORD,RAFTCTL_INSECURE_SKIP_TLS_VERIFY</test.clientVariables>
+    <!-- Tests must not reach a developer's own cluster, and their JVMs have their own options. -->
+    <test.clientVariables>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS,ETCDCTL_ENDPOINTS,ETCDCTL_CACERT,ETCDCTL_CERT,ETCDCTL_KEY,ETCDCTL_USER,ETCDCTL_PASSWORD,ETCDCTL_INSECURE_SKIP_TLS_VERIFY,RAFTCTL_ENDPOINTS,RAFTCTL_CACERT,RAFTCTL_CERT,RAFTCTL_KEY_FILE,RAFTCTL_USER,RAFTCTL_PASSWORD,RAFTCTL_INSECURE_SKIP_TLS_VERIFY</test.clientVariables>
   </properties>
 
   <dependencyManagement>
@@ -128,6 +135,7 @@
       <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-unix-common</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>${netty.version}</version><classifier>linux-x86_64</classifier></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>${netty.version}</version><classifier>linux-aarch_64</classifier></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
@@ -204,9 +212,7 @@
             <proc>none</proc>
             <parameters>true</parameters>
             <compilerArgs>
-              <!-- javac ends before its optimizing JIT compiler pays off. The same holds for Maven (.mvn/jvm.config). -->
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
+              <arg>-J${jvm.short}</arg>
               <!-- javac would start with a heap of 8 MiB. -->
               <arg>-J-Xms256m</arg>
             </compilerArgs>
@@ -314,7 +320,9 @@
             <id>select-jdk</id><phase>initialize</phase>
             <goals><goal>select-jdk-toolchain</goal></goals>
             <configuration>
-              <version>[${maven.compiler.release},${maven.compiler.release}.999)</version>
+              <version>[${maven.compiler.release},)</version>
+              <!-- Prefers the JDK that runs Maven, then the newest one with long-term support. -->
+              <comparator>current,lts,version,vendor</comparator>
               <!-- Selects a toolchain even if Maven runs on the right JDK. Otherwise, 'java' would be the first one on the PATH. -->
               <useJdk>Never</useJdk>
             </configuration>
@@ -329,8 +337,8 @@
           <configuration><target>
             <loadfile property="jdks.discovered" srcFile="${project.build.directory}/jdks.xml"/>
             <loadfile property="jdks.configured" srcFile="${user.home}/.m2/toolchains.xml" failonerror="false" quiet="true"/>
-            <fail message="No JDK ${maven.compiler.release} found: install one where Maven looks (JAVA_HOME, /usr/lib/jvm, ~/.jdks, ~/.sdkman); whatever Java runs Maven is fine.">
-              <condition><not><matches pattern="&lt;version&gt;${maven.compiler.release}[^0-9]" string="${jdks.discovered}${jdks.configured}"/></not></condition>
+            <fail message="No JDK ${maven.compiler.release} or newer found: install one where Maven looks (JAVA_HOME, /usr/lib/jvm, ~/.jdks, ~/.sdkman); whatever Java runs Maven is fine.">
+              <condition><not><matches pattern="&lt;version&gt;(2[5-9]|[3-9][0-9])[^0-9]" string="${jdks.discovered}${jdks.configured}"/></not></condition>
             </fail>
           </target></configuration>
         </execution></executions>
@@ -398,8 +406,7 @@
               <async>true</async>
               <executable>java</executable>
               <arguments>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-XX:+UseSerialGC</argument>
+                <argument>${jvm.short}</argument>
                 <argument>${top.dir}/raftctl/src/dist/Assemble.java</argument>
                 <argument>${top.dir}</argument>
                 <argument>${dist.dir}</argument>

@@ -71,7 +71,7 @@
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
             <detectOfflineLinks>false</detectOfflineLinks>
-            <additionalJOptions><option>-J-XX:TieredStopAtLevel=1</option><option>-J-XX:+UseSerialGC</option></additionalJOptions>
+            <additionalJOptions><option>-J${jvm.short}</option></additionalJOptions>
             <additionalOptions><option>--no-fonts</option></additionalOptions>
           </configuration>
         </execution></executions>

@@ -70,8 +70,8 @@
           <configuration>
             <executable>java</executable>
             <arguments>
-              <argument>-XX:TieredStopAtLevel=1</argument>
-              <argument>-XX:+UseSerialGC</argument>
+              <argument>${jvm.short}</argument>
+              <argument>-Dcross.jdk=${cross.jdk}</argument>
               <argument>${project.basedir}/src/dist/Assemble.java</argument>
               <argument>${top.dir}</argument>
               <argument>${dist.dir}</argument>
@@ -86,7 +86,9 @@
             <executable>java</executable>
             <classpathScope>test</classpathScope>
             <arguments>
-              <argument>-XX:+UseSerialGC</argument>
+              <argument>${jvm.short}</argument>
+              <argument>-Dcross.jdk=${cross.jdk}</argument>
+              <argument>-Dcross.root=${cross.root}</argument>
               <argument>-cp</argument><classpath/>
               <argument>${project.basedir}/src/build/java/dev/raftd/packaging/Packages.java</argument>
               <argument>${top.dir}</argument>

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -39,13 +40,10 @@ import java.util.stream.Stream;
 ///         /licenses/LIBRARY.txt      the license text of each library
 ///         /man /completions LICENSE README.md and the pages that it links
 ///
+/// With `-Dcross.jdk=JDK`, it also assembles DIST-cross for the processor of that JDK. That one has no caches, because it cannot run here.
+///
 /// Replaces only files that have changed. This makes repeated builds fast and does not disturb programs that run from DIST.
 final class Assemble {
-    private static final String MODULES = "java.base,java.logging,java.management,java.naming,java.xml,"
-            + "jdk.jcmd,jdk.jfr,jdk.management,jdk.naming.dns,jdk.unsupported";
-    private static final String[] JLINK = {"--add-modules", MODULES, "--strip-debug", "--no-header-files", "--no-man-pages",
-            "--generate-cds-archive"};
-    private static final List<String> PROVIDERS = List.of("SUN", "SunRsaSign", "SunEC", "SunJSSE", "SunJCE");
     private static final String ACCESS = "--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow";
     /// By default, an AOT cache contains machine code for the build machine's processor, which crashes on one with fewer features.
     private static final String PORTABLE = "-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching";
@@ -58,11 +56,13 @@ final class Assemble {
     private final Path top;
     private final Path dist;
     private final Path lib;
+    private final JavaRuntime runtime;
 
-    private Assemble(Path top, Path dist) {
+    private Assemble(Path top, Path dist, Path jdk) {
         this.top = top;
         this.dist = dist;
         this.lib = dist.resolve("lib");
+        this.runtime = new JavaRuntime(jdk, dist.resolve("runtime"));
     }
 
     /// A program, its jars by file name, and the file name of its AOT cache. The JVM does not detect that a jar has changed since its cache
@@ -70,7 +70,7 @@ final class Assemble {
     private record Program(String name, SortedMap<String, Path> jars, String cache) {}
 
     public static void main(String[] args) throws IOException, InterruptedException {
-        var assemble = new Assemble(Path.of(args[0]), Path.of(args[1]));
+        var assemble = new Assemble(Path.of(args[0]), Path.of(args[1]), JavaRuntime.RUNNING_JDK);
         var lock = Files.createDirectories(assemble.top.resolve("target")).resolve("assemble.lock");
         // The second run waits for the first one, and does whatever that has not finished.
         try (var channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -83,7 +83,7 @@ final class Assemble {
     }
 
     private void prepare() throws IOException {
-        runtime();
+        runtime.link();
         for (var sources : list(top.resolve("target/sources"))) {
             recompiled(Path.of(sources.getFileName().toString().replace("-sources.jar", ".jar")));
         }
@@ -92,56 +92,31 @@ final class Assemble {
     private void run(boolean skipAot, String output) throws IOException, InterruptedException {
         var raftd = program("raftd", output);
         var raftctl = program("raftctl", output);
-        libraries(raftd, raftctl);
-        nativeLibraries(raftd);
-        var commit = commit();
-        launcher(raftd, commit);
-        launcher(raftctl, commit);
-        script("raftd-kubeadm", text -> text);
-        licenses();
-        documents();
+        var options = runtime.options();
+        var crossJdk = System.getProperty("cross.jdk", "");
+        if (!crossJdk.isEmpty()) {
+            var cross = new Assemble(top, Path.of(dist + "-cross"), top.resolve(crossJdk));
+            cross.runtime.link();
+            cross.fill(raftd, raftctl, options);
+            System.out.println("The programs for the other processor are in " + cross.dist.resolve("bin"));
+        }
+        fill(raftd, raftctl, options);
         if (!skipAot && Stream.of(raftd, raftctl).anyMatch(program -> !Files.exists(lib.resolve(program.cache)))) {
             train(raftd, raftctl);
         }
         System.out.println("The programs are in " + dist.resolve("bin"));
     }
 
-    /// Links the runtime, unless the existing one was linked from the same JDK with the same options. Its file `linked-by` records both.
-    private void runtime() throws IOException {
-        var runtime = dist.resolve("runtime");
-        var stamp = runtime.resolve("linked-by");
-        var wanted = stamp();
-        if (Files.exists(stamp) && Files.readString(stamp).equals(wanted)) {
-            return;
-        }
-        System.out.println("Linking the Java runtime");
-        delete(runtime);
-        Files.createDirectories(dist);
-        var arguments = new ArrayList<>(List.of(JLINK));
-        arguments.addAll(List.of("--output", runtime.toString()));
-        try {
-            tool("jlink", arguments);
-        } catch (IOException e) {
-            throw new IOException("cannot link a runtime with the JDK in " + System.getProperty("java.home")
-                    + "; if that JDK lacks its jmods, install them, or set JAVA_HOME to Temurin 25", e);
-        }
-        limitSecurityProviders(runtime.resolve("conf/security/java.security"));
-        Files.writeString(stamp, wanted);
-    }
-
-    /// The JDK lists providers that this runtime lacks. Java would search the class path for them and start Bouncy Castle's providers, which
-    /// adds about a thousand classes to every command.
-    private static void limitSecurityProviders(Path file) throws IOException {
-        var lines = new ArrayList<>(Files.readAllLines(file));
-        lines.removeIf(line -> line.startsWith("security.provider."));
-        for (int i = 0; i < PROVIDERS.size(); i++) {
-            lines.add("security.provider." + (i + 1) + "=" + PROVIDERS.get(i));
-        }
-        Files.write(file, lines);
-    }
-
-    private static String stamp() throws IOException {
-        return Files.readString(Path.of(System.getProperty("java.home"), "release")) + String.join(" ", JLINK) + " " + PROVIDERS + "\n";
+    /// Adds everything but the runtime and the caches.
+    private void fill(Program raftd, Program raftctl, Set<String> options) throws IOException, InterruptedException {
+        libraries(raftd, raftctl);
+        nativeLibraries(raftd);
+        var commit = commit();
+        launcher(raftd, commit, options);
+        launcher(raftctl, commit, options);
+        script("raftd-kubeadm", text -> text);
+        licenses();
+        documents();
     }
 
     private Program program(String name, String output) throws IOException {
@@ -221,7 +196,7 @@ final class Assemble {
         Files.move(unfinished, result, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private static void tool(String name, List<String> arguments) throws IOException {
+    static void tool(String name, List<String> arguments) throws IOException {
         var tool = ToolProvider.findFirst(name).orElseThrow(() -> new IOException("this JDK has no " + name));
         if (tool.run(System.out, System.err, arguments.toArray(String[]::new)) != 0) {
             throw new IOException(name + " " + String.join(" ", arguments) + " failed");
@@ -234,10 +209,10 @@ final class Assemble {
         }
     }
 
-    private static String hash(SortedMap<String, Path> jars) throws IOException {
+    private String hash(SortedMap<String, Path> jars) throws IOException {
         try {
             var digest = MessageDigest.getInstance("SHA-256");
-            digest.update((stamp() + PORTABLE).getBytes());
+            digest.update((runtime.stamp() + PORTABLE).getBytes());
             for (var jar : jars.entrySet()) {
                 digest.update(jar.getKey().getBytes());
                 digest.update(Files.readAllBytes(jar.getValue()));
@@ -282,7 +257,10 @@ final class Assemble {
         var directory = Files.createDirectories(dist.resolve("native"));
         for (var jar : program.jars.values()) {
             try (var file = new JarFile(jar.toFile())) {
-                for (var entry : file.stream().filter(e -> e.getName().matches("META-INF/native/[^/]+\\.so")).toList()) {
+                for (var entry : file.stream().filter(e -> e.getName().startsWith("META-INF/native/")).toList()) {
+                    if (!runtime.canLoad(entry.getName())) {
+                        continue;
+                    }
                     var unpacked = top.resolve("raftctl/target").resolve(Path.of(entry.getName()).getFileName());
                     Files.copy(file.getInputStream(entry), unpacked, StandardCopyOption.REPLACE_EXISTING);
                     replace(unpacked, directory.resolve(unpacked.getFileName()));
@@ -304,9 +282,11 @@ final class Assemble {
         return known.matches() ? known.group(1) + known.group(2) : "";
     }
 
-    private void launcher(Program program, String commit) throws IOException {
-        script(program.name, text -> text.replace("@cache@", program.cache).replace("@access@", ACCESS)
-                .replace("@aot@", PORTABLE + " " + MAPPED).replace("@picocli@", PICOCLI).replace("@commit@", commit));
+    private void launcher(Program program, String commit, Set<String> options) throws IOException {
+        var locale = runtime.locale();
+        script(program.name, text -> JavaRuntime.keepOnly(options, text.replace("@cache@", program.cache).replace("@access@", ACCESS)
+                .replace("@aot@", PORTABLE + " " + MAPPED).replace("@picocli@", PICOCLI).replace("@commit@", commit)
+                .replace("@locale@", locale)));
     }
 
     /// Replaces the script by renaming, because a shell reads a script while it runs it.
@@ -420,7 +400,7 @@ final class Assemble {
         }
     }
 
-    private static void delete(Path tree) throws IOException {
+    static void delete(Path tree) throws IOException {
         if (Files.exists(tree)) {
             try (var files = Files.walk(tree)) {
                 for (var file : files.sorted(Comparator.reverseOrder()).toList()) {

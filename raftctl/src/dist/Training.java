@@ -173,10 +173,15 @@ final class Training implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command).directory(work.toFile()).redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         // the builder's variables may name the data, a user or certificates of another cluster
-        builder.environment().keySet().removeIf(name -> name.matches("(RAFTD|RAFTCTL|ETCD|ETCDCTL)_.*"));
+        builder.environment().keySet().removeIf(name -> name.matches("(RAFTD|RAFTCTL|ETCD|ETCDCTL)_.*") || isJavaVariable(name));
         builder.environment().putAll(variables);
         processes.add(builder.start());
         return new Run(processes.getLast(), log);
+    }
+
+    /// Whether every JVM takes options from this variable.
+    static boolean isJavaVariable(String name) {
+        return name.matches("JAVA_TOOL_OPTIONS|(JDK)?_JAVA_OPTIONS");
     }
 
     /// Also returns if the process ends or hangs, because each program can be trained without the other.

@@ -15,15 +15,17 @@ import com.google.cloud.tools.jib.api.buildplan.Platform;
 import com.google.cloud.tools.jib.api.buildplan.Port;
 import com.google.cloud.tools.jib.tar.TarExtractor;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
-/// Writes the image as an OCI archive, without a base image: the distribution, and the few files that it needs from the build machine.
+/// Writes the image as an OCI archive, without a base image: the distribution, and the few files that it needs from Debian.
 ///
 /// The image names no user, like etcd's: kubeadm's manifest names none either, and only root can read its keys.
 final class ContainerImage {
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String INDEX_TYPE = "application/vnd.oci.image.index.v1+json";
     private static final String HOME = "opt/raftd";
     private static final String DATA = "var/lib/raftd";
 
@@ -41,7 +43,7 @@ final class ContainerImage {
         Path built = work.resolve("jib.tar");
         Path cache = work.resolve("jib-cache");
         Jib.fromScratch().setFormat(ImageFormat.OCI)
-                .setPlatforms(Set.of(new Platform(Release.architecture(), "linux")))
+                .setPlatforms(Set.of(new Platform(release.architecture(), "linux")))
                 .setCreationTime(release.time())
                 .addFileEntriesLayer(layer("system", systemFiles()))
                 .addFileEntriesLayer(layer("raftd", programs()))
@@ -54,10 +56,37 @@ final class ContainerImage {
                 .addLabel("org.opencontainers.image.version", release.version())
                 .containerize(Containerizer.to(TarImage.at(built).named(name())).setOfflineMode(true).setToolName("raftd")
                         .setBaseImageLayersCache(cache).setApplicationLayersCache(cache));
-        Path layout = work.resolve("layout");
+        Path layout = layout();
         TarExtractor.extract(built, layout);
         nameForEveryEngine(layout);
         new FileTree(work, release.time()).copy("", layout).writeTar(file);
+    }
+
+    /// Writes one image for the processors of these images, which must have been written. An engine takes the one that it can run.
+    static void writeCombined(List<ContainerImage> images, Path work, Path file) throws IOException {
+        ContainerImage first = images.getFirst();
+        FileTree tree = new FileTree(work, first.release.time()).copy("oci-layout", first.layout().resolve("oci-layout"));
+        ObjectNode list = JSON.createObjectNode().put("schemaVersion", 2).put("mediaType", INDEX_TYPE);
+        for (ContainerImage image : images) {
+            tree.copy("blobs", image.layout().resolve("blobs"));
+            ObjectNode manifest = image.index().withObject("/manifests/0").without("annotations");
+            manifest.putObject("platform").put("architecture", image.release.architecture()).put("os", "linux");
+            list.withArrayProperty("manifests").add(manifest);
+        }
+        Path written = work.resolve("images.json");
+        JSON.writeValue(written.toFile(), list);
+        JsonNode index = first.index();
+        ObjectNode entry = index.withObject("/manifests/0").put("mediaType", INDEX_TYPE)
+                .put("digest", "sha256:" + Checksums.sha256(written)).put("size", Files.size(written));
+        tree.copy(blob(entry), written).text("index.json", FileTree.READABLE, index.toString()).writeTar(file);
+    }
+
+    private Path layout() {
+        return work.resolve("layout");
+    }
+
+    private JsonNode index() throws IOException {
+        return JSON.readTree(layout().resolve("index.json").toFile());
     }
 
     private String name() {
@@ -67,15 +96,17 @@ final class ContainerImage {
     private FileTree systemFiles() throws IOException {
         FileTree tree = new FileTree(work, release.time());
         for (Path file : system.files()) {
-            tree.copy(withoutRoot(file), file);
+            tree.copy(withoutRoot(file), release.system(file));
         }
         for (SystemFiles.Owner owner : system.owners()) {
-            tree.copy(withoutRoot(owner.copyright()), owner.copyright());
+            tree.copy(withoutRoot(owner.copyright()), release.system(owner.copyright()));
             // Vulnerability scanners look here in an image without dpkg.
             tree.text("var/lib/dpkg/status.d/" + owner.name(), FileTree.READABLE, "Package: " + owner.name()
                     + "\nStatus: install ok installed\nVersion: " + owner.version() + "\nSource: " + owner.source() + "\n");
         }
-        tree.copy("usr/share/common-licenses", Path.of("/usr/share/common-licenses")).copy("etc/os-release", Path.of("/etc/os-release"));
+        for (String path : List.of("usr/share/common-licenses", "etc/os-release")) {
+            tree.copy(path, release.system(Path.of("/" + path)));
+        }
         tree.copy("etc", release.deploy("image/etc"));
         List.of("dev", "proc", "sys").forEach(name -> tree.directory(name, FileTree.EXECUTABLE));
         // A new volume gets the mode of its mount point, so any user can write to it.
@@ -103,7 +134,7 @@ final class ContainerImage {
     /// Adds what `docker save` writes besides the OCI layout. containerd and Podman take the image's full name from an annotation, and
     /// Docker's classic image store reads only `manifest.json`.
     private void nameForEveryEngine(Path layout) throws IOException {
-        JsonNode index = JSON.readTree(layout.resolve("index.json").toFile());
+        JsonNode index = index();
         ObjectNode image = index.withObject("/manifests/0");
         image.putObject("annotations").put("io.containerd.image.name", "docker.io/library/" + name())
                 .put("org.opencontainers.image.ref.name", release.version());

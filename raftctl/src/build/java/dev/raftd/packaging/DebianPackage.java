@@ -43,7 +43,7 @@ final class DebianPackage {
         tree.writeTar(contents);
         DebMaker maker = new DebMaker(new Warnings(), List.of(new DataProducerArchive(contents.toFile(), null, null, null)), List.of());
         maker.setControl(sources.resolve("control").toFile());
-        maker.setResolver(new MapVariableResolver(Map.of("version", release.version(), "architecture", Release.architecture(), "libraries",
+        maker.setResolver(new MapVariableResolver(Map.of("version", release.version(), "architecture", release.architecture(), "libraries",
                 String.join(", ", system.dependencies()))));
         maker.setCompression("gzip");
         maker.setOutputTimestampMs(release.time().toEpochMilli());
@@ -63,6 +63,8 @@ final class DebianPackage {
                     Files.readString(release.dist().resolve("completions/" + program + ".bash")).replaceFirst("^#!.*\n", ""));
             tree.copy("usr/share/zsh/vendor-completions/_" + program, release.dist().resolve("completions/_" + program));
         }
+        tree.link("usr/bin/raftd-kubeadm", "../lib/raftd/bin/raftd-kubeadm");
+        tree.compressed("usr/share/man/man1/raftd-kubeadm.1", Files.readString(sources.resolve("raftd-kubeadm.1")));
         tree.copy("etc/raftd/raftd.yaml", sources.resolve("raftd.yaml"));
         tree.copy("usr/lib/systemd/system/raftd.service", sources.resolve("raftd.service"));
         tree.copy("usr/share/lintian/overrides/raftd", sources.resolve("lintian-overrides"));

@@ -29,14 +29,14 @@ final class Sbom {
             ((ObjectNode) library).putArray("hashes").addObject().put("alg", "SHA-256").put("content",
                     Checksums.sha256(jar(release, library)));
         }
-        String java = System.getProperty("java.version");
-        add(bom, "platform", "openjdk", java, "pkg:generic/openjdk@" + java).put("publisher", System.getProperty("java.vendor"))
+        String java = release.jdk("JAVA_VERSION");
+        add(bom, "platform", "openjdk", java, "pkg:generic/openjdk@" + java).put("publisher", release.jdk("IMPLEMENTOR"))
                 .putArray("licenses").addObject().put("expression", "GPL-2.0-only WITH Classpath-exception-2.0");
-        Matcher id = SYSTEM_ID.matcher(Files.readString(Path.of("/etc/os-release")));
+        Matcher id = SYSTEM_ID.matcher(Files.readString(release.system(Path.of("/etc/os-release"))));
         String vendor = id.find() ? id.group(1) : "debian";
         for (SystemFiles.Owner owner : system.owners()) {
             add(bom, "library", owner.name(), owner.version(), "pkg:deb/" + vendor + "/" + owner.name() + "@"
-                    + owner.version().replace("+", "%2B") + "?arch=" + Release.architecture())
+                    + owner.version().replace("+", "%2B") + "?arch=" + release.architecture())
                     .put("description", "Only the image contains files of this package. Its license is in " + owner.copyright() + ".");
         }
         JSON.writerWithDefaultPrettyPrinter().writeValue(file.toFile(), bom);

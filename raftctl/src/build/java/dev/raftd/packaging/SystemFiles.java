@@ -4,19 +4,22 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What the distribution needs from the operating system, and where the build machine has it.
+/// What the distribution needs from the operating system, with the paths that it has on Debian.
 ///
 /// @param files        the programs, libraries and locale for the image
 /// @param owners       the packages that `files` come from
@@ -31,7 +34,6 @@ record SystemFiles(List<Path> files, List<Owner> owners, List<String> dependenci
     private static final Path LOCALE = Path.of("/usr/lib/locale/C.utf8");
     /// Before version 2.34, the C library loads these to resolve names.
     private static final List<String> RESOLVERS = List.of("libnss_files.so.2", "libnss_dns.so.2", "libresolv.so.2");
-    private static final Pattern LIBRARY = Pattern.compile("(?m)^\\t(?:\\S+ => )?(/.*) \\(0x");
     private static final Pattern SYMBOL_VERSION = Pattern.compile("GLIBC_2\\.(\\d+)");
 
     /// An installed Debian package.
@@ -41,50 +43,75 @@ record SystemFiles(List<Path> files, List<Owner> owners, List<String> dependenci
         }
     }
 
-    static SystemFiles of(Path dist) throws IOException, InterruptedException {
-        if (!Files.exists(Path.of("/var/lib/dpkg/status"))) {
-            throw new IOException("the image takes its C library from the build machine's Debian packages, but dpkg is not installed; "
-                    + "build the packages on Debian or Ubuntu");
+    static SystemFiles of(Release release) throws IOException, InterruptedException {
+        if (!Files.exists(release.system(Path.of("/var/lib/dpkg/status")))) {
+            throw new IOException("the image takes its C library from Debian's packages, but " + release.root() + " has none; build the "
+                    + "packages on Debian or Ubuntu; for another processor, run '.ci/install-tools --arm64', or set cross.root");
         }
-        List<Path> machineCode = machineCode(dist);
-        NavigableSet<Path> libraries = libraries(machineCode);
-        libraries.removeIf(library -> library.normalize().startsWith(dist));
+        List<Path> machineCode = machineCode(release.dist());
+        NavigableSet<Path> libraries = libraries(release, machineCode);
         List<String> dependencies = new ArrayList<>();
-        for (Owner owner : owners(libraries)) {
+        for (Owner owner : owners(release, libraries)) {
             dependencies.add(owner.name().equals("libc6") ? "libc6 (>= 2." + glibcMinorVersion(machineCode) + ")" : owner.name());
         }
 
-        libraries.addAll(libraries(PROGRAMS));
+        List<Path> programs = new ArrayList<>();
+        for (Path program : PROGRAMS) {
+            programs.add(release.system(program));
+        }
+        libraries.addAll(libraries(release, programs));
         NavigableSet<Path> files = new TreeSet<>(libraries);
-        libraries.forEach(library -> RESOLVERS.stream().map(library::resolveSibling).filter(Files::exists).forEach(files::add));
+        for (Path resolver : libraries.stream().flatMap(library -> RESOLVERS.stream().map(library::resolveSibling)).toList()) {
+            if (Files.exists(release.system(resolver))) {
+                files.add(resolver);
+            }
+        }
         files.addAll(PROGRAMS);
         files.add(LOCALE);
-        return new SystemFiles(List.copyOf(files), owners(files), List.copyOf(dependencies));
+        return new SystemFiles(List.copyOf(files), owners(release, files), List.copyOf(dependencies));
     }
 
     private static List<Path> machineCode(Path dist) throws IOException {
-        List<Path> found = new ArrayList<>();
+        List<Path> found = new ArrayList<>(FileTree.files(dist.resolve("native")));
         for (Path file : FileTree.files(dist.resolve("runtime"))) {
-            try (InputStream in = Files.newInputStream(file)) {
-                if (new String(in.readNBytes(4), ISO_8859_1).equals("\177ELF")) {
-                    found.add(file);
-                }
+            if (Elf.isElf(file)) {
+                found.add(file);
             }
-        }
-        // Netty's library is for one processor; on others, the daemon does without it.
-        if (Release.architecture().equals("amd64")) {
-            found.addAll(FileTree.files(dist.resolve("native")));
         }
         return found;
     }
 
-    private static NavigableSet<Path> libraries(List<Path> programs) throws IOException, InterruptedException {
+    /// The system's loader and libraries that these files need, directly or not.
+    private static NavigableSet<Path> libraries(Release release, List<Path> files) throws IOException {
+        Set<String> bundled = files.stream().map(file -> file.getFileName().toString()).collect(Collectors.toSet());
         NavigableSet<Path> found = new TreeSet<>();
-        Matcher line = LIBRARY.matcher(output(Stream.concat(Stream.of("ldd"), programs.stream().map(Path::toString)).toList()));
-        while (line.find()) {
-            found.add(Path.of(line.group(1)));
+        for (Deque<Path> open = new ArrayDeque<>(files); !open.isEmpty();) {
+            Elf user = Elf.of(open.remove());
+            for (String name : user.needed()) {
+                if (!bundled.contains(name)) {
+                    Path library = find(release, name, user.machine());
+                    if (found.add(library)) {
+                        open.add(release.system(library));
+                    }
+                }
+            }
         }
         return found;
+    }
+
+    /// Debian has a directory of libraries for each processor.
+    private static Path find(Release release, String name, int machine) throws IOException {
+        try (DirectoryStream<Path> directories = Files.newDirectoryStream(release.system(Path.of("/lib")), "*-linux-*")) {
+            for (Path directory : directories) {
+                Path library = Path.of("/lib").resolve(directory.getFileName()).resolve(name);
+                Path file = release.system(library);
+                if (Files.exists(file) && Elf.isElf(file) && Elf.of(file).machine() == machine) {
+                    return library;
+                }
+            }
+        }
+        throw new IOException(release.root() + " has no " + name + " for " + release.architecture()
+                + "; install its package there, or correct cross.root");
     }
 
     private static int glibcMinorVersion(List<Path> machineCode) throws IOException {
@@ -95,13 +122,15 @@ record SystemFiles(List<Path> files, List<Owner> owners, List<String> dependenci
         return Collections.max(versions);
     }
 
-    private static List<Owner> owners(NavigableSet<Path> files) throws IOException, InterruptedException {
+    private static List<Owner> owners(Release release, NavigableSet<Path> files) throws IOException, InterruptedException {
+        String database = "--admindir=" + release.system(Path.of("/var/lib/dpkg"));
         // dpkg knows a file either in /lib or in /usr/lib, although one directory is a link to the other.
-        List<String> patterns = new ArrayList<>(List.of("dpkg-query", "--search"));
+        List<String> patterns = new ArrayList<>(List.of("dpkg-query", database, "--search"));
         for (Path file : files) {
-            patterns.add("*" + file.toRealPath().toString().replaceFirst("^/usr/", "/"));
+            patterns.add("*/" + release.root().relativize(release.system(file).toRealPath()).toString().replaceFirst("^usr/", ""));
         }
-        List<String> query = new ArrayList<>(List.of("dpkg-query", "--show", "--showformat=${Package} ${Version} ${source:Package}\\n"));
+        List<String> query = new ArrayList<>(
+                List.of("dpkg-query", database, "--show", "--showformat=${Package} ${Version} ${source:Package}\\n"));
         output(patterns).lines().filter(line -> line.matches("\\S+: /(usr/)?(s?bin|lib\\w*)/.*"))
                 .map(line -> line.substring(0, line.indexOf(": "))).distinct().sorted().forEach(query::add);
         return output(query).lines().map(line -> line.split(" ")).map(fields -> new Owner(fields[0], fields[1], fields[2])).toList();
@@ -109,7 +138,6 @@ record SystemFiles(List<Path> files, List<Owner> owners, List<String> dependenci
 
     private static String output(List<String> command) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().keySet().removeIf(name -> name.startsWith("LD_"));
         builder.environment().put("LC_ALL", "C");
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);

@@ -32,7 +32,7 @@ final class AdvisedFlagsTest {
     /// Flags of other programs, flags of etcd and etcdctl that the texts describe as having no effect, and a placeholder.
     private static final Set<String> FOREIGN = Set.of("--gate", "--aot", "--etcd-servers", "--providers", "--from-file", "--no-hooks",
             "--reuse-values", "--set", "--replicas", "--peer-urls", "--config", "--control-plane", "--etcd-upgrade", "--patches",
-            "--no-block", "--conformance", "--library", "--benchmarks",
+            "--no-block", "--conformance", "--library", "--benchmarks", "--arm64", "--newest-jdk",
             "--now", "--read-only", "--nofile", "--pid", "--ulimit", "--client-cert-file", "--client-key-file", "--enable-grpc-gateway",
             "--max-wals", "--max-snapshots", "--v2-deprecation", "--hex", "--flag", "--set-json");
 

@@ -30,7 +30,7 @@ final class BuiltPackages {
     }
 
     static String version() throws IOException {
-        return file("*.deb").getFileName().toString().split("_")[1];
+        return file("raftd-*.tgz").getFileName().toString().replaceAll("^raftd-|\\.tgz$", "");
     }
 
     static void assumeInstalled(String... programs) {

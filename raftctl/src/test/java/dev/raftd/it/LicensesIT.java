@@ -22,7 +22,8 @@ final class LicensesIT {
     /// The enforcer checks each module alone, but both programs share the directory.
     @Test
     void everyLibraryShipsInOneVersion() throws IOException {
-        assertThat(names("lib")).filteredOn(name -> name.endsWith(".jar")).map(name -> name.replaceFirst("-[0-9].*", ""))
+        assertThat(names("lib")).filteredOn(name -> name.endsWith(".jar"))
+                .map(name -> name.replaceFirst("-[0-9].*?(-linux-.*|)\\.jar$", "$1"))
                 .doesNotHaveDuplicates();
     }
 

@@ -53,6 +53,7 @@ final class SystemdIT {
             assertThat(blocks).isEmpty();
 
             upgrade(first, List.of(second, third));
+            assertThat(first.shell("raftd-kubeadm --help")).contains("prepare");
             first.shell(client + "raftctl --timeout=60s members remove 3 --force --yes");
             awaitFinalFailure(third, ExitStatus.REMOVED, "member_removed");
             purgeAndInstall(first, install);

@@ -2,6 +2,7 @@ package dev.raftd.ctl.command;
 
 import java.io.File;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,6 +17,13 @@ final class ChildProcess {
 
     static Process start(ProcessBuilder builder) throws CommandException {
         CallerLocale.restore(builder.environment());
+        // the launcher has renamed these, so that they do not apply to raftctl
+        for (String name : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
+            String value = builder.environment().remove("_RAFTCTL_" + name);
+            if (value != null && !value.isEmpty()) {
+                builder.environment().put(name, value);
+            }
+        }
         try {
             return builder.start();
         } catch (IOException e) {

@@ -10,6 +10,7 @@ import dev.raftd.server.Raftd;
 import dev.raftd.server.memory.MemoryPlan;
 import dev.raftd.server.net.ReadPool;
 import dev.raftd.server.process.BuildVersion;
+import dev.raftd.server.process.StartCache;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.settings.Dialect;
 import dev.raftd.server.settings.LogOutputs;
@@ -38,7 +39,7 @@ abstract class MemberCommand extends SettingsCommand {
         Consumer<String> announce = logStarted(log);
         ReadPool.reserveCarriers();
         return Raftd.run(host(), announce.andThen(_ -> log.info("version {}, heap {} MiB, arguments: {}", BuildVersion.NUMBER,
-                MemoryPlan.processHeapBytes() >> 20, sources.summary())));
+                MemoryPlan.processHeapBytes() >> 20, sources.summary())).andThen(_ -> StartCache.logIfUnused(log)));
     }
 
     final MemberConfig given() throws UsageException {
