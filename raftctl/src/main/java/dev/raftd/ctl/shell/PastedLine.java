@@ -18,6 +18,7 @@ record PastedLine(List<String> command, @Nullable String refusal) {
     private static final Pattern OPTION_VARIABLE = Pattern.compile("(?s)(?:RAFTCTL|ETCDCTL)_(?!API=)(\\w+?)(?:_FILE)?=(.*)");
     /// A word in which a system shell expands nothing, and which does not end the command.
     private static final Pattern LITERAL = Pattern.compile("(?s)(\\\\.|'[^']*+'|\"(\\\\.|[^\"\\\\$`])*+\"|[^\\\\'\"$`;&])*+");
+    private static final Pattern HOME = Pattern.compile("(\\w+=)?~");
 
     static PastedLine of(String line) {
         ShellWords parsed = ShellWords.of(line);
@@ -42,12 +43,25 @@ record PastedLine(List<String> command, @Nullable String refusal) {
                 continue;
             }
             String typed = line.substring(parsed.words().get(i).start(), parsed.words().get(i).end());
-            if (!LITERAL.matcher(typed).matches()) {
-                refusal = "this shell does not interpret $, `, ; or & in " + (SecretWords.occurIn(line) ? "a line" : typed)
+            if (!LITERAL.matcher(typed).matches() || HOME.matcher(typed).lookingAt()) {
+                refusal = "this shell does not interpret $, `, ~, ; or & in " + (SecretWords.occurIn(line) ? "a line" : typed)
                         + "; put the literal text in single quotes";
             }
         }
         return new PastedLine(List.copyOf(command), refusal);
+    }
+
+    /// Whether the words begin a line for a system shell, even if the program follows on another line.
+    static boolean isBegunBy(List<String> words) {
+        return indexOfProgram(words) >= 0 || (!words.isEmpty() && BEFORE_PROGRAM.matcher(words.getFirst()).matches());
+    }
+
+    /// The variable of raftctl or etcdctl that these words would set for the later lines of a system shell; null if there is none.
+    static @Nullable String exportedBy(List<String> words) {
+        List<String> rest = words.stream().dropWhile(word -> word.equals("$") || word.equals("export")).toList();
+        return rest.stream().allMatch(word -> word.matches("(?s)\\w+=.*"))
+                ? rest.stream().filter(OPTION_VARIABLE.asMatchPredicate()).findFirst().map(word -> word.split("=")[0]).orElse(null)
+                : null;
     }
 
     /// The position of `raftctl` or `etcdctl` if the words run that program, otherwise -1.

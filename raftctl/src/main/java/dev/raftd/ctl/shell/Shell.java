@@ -7,6 +7,7 @@ import dev.raftd.text.TextInput;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,6 +46,8 @@ public final class Shell {
         private final @Nullable Cluster cluster;
         private final @Nullable ClusterLookup lookup;
         private final @Nullable WordCompleter completer;
+        /// A variable that a pasted line has tried to set. Pasted lines after it may be meant for another cluster.
+        private @Nullable String ignoredVariable;
 
         Commands(@Nullable Cluster cluster, @Nullable ClusterLookup lookup) {
             this.cluster = cluster;
@@ -114,7 +117,16 @@ public final class Shell {
             resume();
             ShellWords words = ShellWords.of(line);
             if (words.unclosed() != null) {
-                return reportUnclosedQuote(line);
+                // the rest of a pasted line must not run without its start, which may name another cluster
+                String next = line.endsWith("\\") && PastedLine.isBegunBy(words.texts()) ? readLine(following) : null;
+                return next == null ? reportUnclosedQuote(line) : run(line + "\n" + next, following);
+            }
+            String exported = PastedLine.exportedBy(words.texts());
+            ignoredVariable = exported == null ? ignoredVariable : exported;
+            if (exported != null || (ignoredVariable != null && PastedLine.indexOfProgram(words.texts()) >= 0)) {
+                err.message("raftctl: usage: this shell cannot set " + ignoredVariable + " for later lines; run those lines in your system "
+                        + "shell, or without 'raftctl' or 'etcdctl' to send them to the cluster of this shell");
+                return USAGE;
             }
             PastedLine pasted = PastedLine.of(line);
             String operator = words.firstOperator(line);
@@ -130,6 +142,14 @@ public final class Shell {
                 return USAGE;
             }
             return words.texts().isEmpty() ? 0 : runner.execute(pasted.command(), following);
+        }
+
+        private static @Nullable String readLine(TextInput lines) {
+            try {
+                return lines.readLine();
+            } catch (IOException e) {
+                throw new UncheckedIOException("standard input", e);
+            }
         }
 
         private int reportUnclosedQuote(String line) {

@@ -30,13 +30,16 @@ class PastedLinesTest {
     @ParameterizedTest
     @ValueSource(strings = {"raftctl put a 1", "etcdctl put a '$1;'",
             "$ ETCDCTL_API=3 ./bin/etcdctl --command-timeout=1m put a \"b; \\$c\"",
-            "sudo env ETCDCTL_API=3 $HOME/bin/etcdctl put a 1", "put a etcdctl", "put a $b;"})
+            "sudo env ETCDCTL_API=3 $HOME/bin/etcdctl put a 1", "put a etcdctl", "put a ~", "etcdctl put a '~'", "etcdctl put a b~",
+            "put a $b;"})
     void aLineWithoutEndpointsGoesToTheClusterOfTheShell(String line) {
         assertThat(paste(line)).isEqualTo(WRITTEN);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"etcdctl --endpoints=OTHER put a 1", "raftctl put a 1 -e OTHER", "ETCDCTL_ENDPOINTS=OTHER etcdctl put a 1",
+    @ValueSource(strings = {"etcdctl --endpoints=OTHER put a 1", "raftctl put a 1 -e OTHER",
+            "ETCDCTL_ENDPOINTS=OTHER \\\n  etcdctl put a 1", "etcdctl \\\n -e OTHER \\\n put a 1",
+            "ETCDCTL_ENDPOINTS=OTHER etcdctl put a 1",
             "$ RAFTCTL_ENDPOINTS='OTHER' raftctl put a 1", "ETCDCTL_ENDPOINTS=OTHER ETCDCTL_COMMAND_TIMEOUT=1m etcdctl put a 1"})
     void aLineGoesToTheClusterThatItNames(String line) {
         assertThat(paste(line)).isEqualTo(WRITTEN);
@@ -45,7 +48,9 @@ class PastedLinesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"etcdctl --endpoints=$ENDPOINTS put a 1", "etcdctl put a \"$(cat f)\"", "etcdctl put a `date`",
-            "etcdctl put a 1;", "etcdctl del a &", "etcdctl del a $FLAGS", "ETCDCTL_DISCOVERY_SRV=example.invalid etcdctl put a 1",
+            "etcdctl put a 1;", "etcdctl del a &", "etcdctl put a ~/x", "export ETCDCTL_ENDPOINTS=OTHER\netcdctl put a 1",
+            "$ export ETCDCTL_API=3 RAFTCTL_ENDPOINTS=OTHER\n\n$ raftctl put a 1", "ETCDCTL_ENDPOINTS=OTHER\netcdctl put a 1",
+            "etcdctl del a $FLAGS", "ETCDCTL_DISCOVERY_SRV=example.invalid etcdctl put a 1",
             "ETCDCTL_ENDPOINTS= etcdctl put a 1", "ETCDCTL_API=2 etcdctl put a 1", "HOST=b etcdctl put a 1", "ssh b etcdctl put a 1",
             "ETCDCTL_ENDPOINTS=OTHER put a 1", "etcdctl get a > f", "etcdctl", "etcdctl txn --zork\nput a 1",
             "HOST=b etcdctl txn\n\nput a 1"})
@@ -55,6 +60,13 @@ class PastedLinesTest {
         assertThat(run.err()).startsWith("raftctl: usage: ");
         assertThat(own.requests()).isEmpty();
         assertThat(other.requests()).isEmpty();
+    }
+
+    @Test
+    void theShellsOwnCommandsStillRunAfterARefusedVariable() {
+        Run run = paste("export ETCDCTL_PASSWORD=secret\nput a 1");
+        assertThat(run.out()).isEqualTo(WRITTEN.out());
+        assertThat(run.err()).contains("cannot set ETCDCTL_PASSWORD").doesNotContain("secret");
     }
 
     @Test
