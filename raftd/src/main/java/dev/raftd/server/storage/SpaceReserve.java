@@ -35,17 +35,23 @@ final class SpaceReserve {
         return new SpaceReserve(root, 0);
     }
 
-    /// Adopts the reserve file left by a previous process, or deletes the file if it has a different size or holds zeros.
+    /// Adopts the reserve file left by a previous process, or deletes the file if it has a different size.
     ///
     /// @param sizeBytes 0 for none
     static SpaceReserve open(Disk root, long sizeBytes) throws IOException {
         SpaceReserve reserve = new SpaceReserve(root, sizeBytes);
         for (Disk.FileSize file : root.list()) {
-            if (file.name().equals(NAME) && sizeBytes > 0 && file.sizeBytes() == sizeBytes && isRandom(root)) {
+            if (file.name().equals(NAME) && sizeBytes > 0 && file.sizeBytes() == sizeBytes) {
                 reserve.held = true;
             } else if (file.name().equals(NAME) || file.name().equals(TEMPORARY_NAME)) {
                 root.delete(file.name());
             }
+        }
+        if (reserve.held && !isRandom(root)) {
+            // at once, because later it would also need room for a segment
+            root.delete(NAME);
+            reserve.held = false;
+            reserve.allocate();
         }
         return reserve;
     }

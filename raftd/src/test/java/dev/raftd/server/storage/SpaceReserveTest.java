@@ -70,7 +70,7 @@ class SpaceReserveTest {
     }
 
     @Test
-    void theZerosOfAnEarlierReleaseAreReplaced() throws IOException {
+    void theZerosOfAnEarlierReleaseAreReplacedEvenOnAFullDisk() throws IOException {
         try (DiskFile file = disk.open("reserve", Disk.OpenMode.CREATE)) {
             DiskIo.writeZeros(file, 0, RESERVE_BYTES);
         }
@@ -78,9 +78,12 @@ class SpaceReserveTest {
 
         SpaceReserve reserve = SpaceReserve.open(disk, RESERVE_BYTES);
 
-        assertThat(reserve.missingBytes()).isEqualTo(RESERVE_BYTES);
-        assertThat(reserve.allocate()).isTrue();
-        assertThat(SpaceReserve.open(disk, RESERVE_BYTES).heldBytes()).isEqualTo(RESERVE_BYTES);
+        assertThat(reserve.heldBytes()).isEqualTo(RESERVE_BYTES);
+        ByteBuffer content = ByteBuffer.allocate(RESERVE_BYTES);
+        try (DiskFile file = disk.open("reserve", Disk.OpenMode.READ)) {
+            assertThat(DiskIo.read(file, content, 0)).isEqualTo(RESERVE_BYTES);
+        }
+        assertThat(content.array()).isNotEqualTo(new byte[RESERVE_BYTES]);
     }
 
     @Test
