@@ -82,7 +82,7 @@ final class Assemble {
         }
     }
 
-    private void prepare() throws IOException {
+    private void prepare() throws IOException, InterruptedException {
         runtime.link();
         for (var sources : list(top.resolve("target/sources"))) {
             recompiled(Path.of(sources.getFileName().toString().replace("-sources.jar", ".jar")));
@@ -196,7 +196,7 @@ final class Assemble {
         Files.move(unfinished, result, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    static void tool(String name, List<String> arguments) throws IOException {
+    private static void tool(String name, List<String> arguments) throws IOException {
         var tool = ToolProvider.findFirst(name).orElseThrow(() -> new IOException("this JDK has no " + name));
         if (tool.run(System.out, System.err, arguments.toArray(String[]::new)) != 0) {
             throw new IOException(name + " " + String.join(" ", arguments) + " failed");

@@ -22,7 +22,7 @@ record JavaRuntime(Path jdk, Path directory) {
     private static final Pattern LISTED_OPTION = Pattern.compile("(?m)^ *\\w+ (\\w+) +=");
 
     /// Links the runtime, unless the existing one was linked from the same JDK with the same options. Its file `linked-by` records both.
-    void link() throws IOException {
+    void link() throws IOException, InterruptedException {
         if (isForeign()) {
             requireLinkable();
         }
@@ -33,13 +33,15 @@ record JavaRuntime(Path jdk, Path directory) {
         System.out.println("Linking the Java runtime" + (isForeign() ? " for " + property("OS_ARCH") : ""));
         Assemble.delete(directory);
         Files.createDirectories(directory.getParent());
-        List<String> arguments = new ArrayList<>(linkOptions());
+        List<String> arguments = new ArrayList<>(
+                List.of(RUNNING_JDK.resolve("bin/jlink").toString(), "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"));
+        arguments.addAll(linkOptions());
         arguments.addAll(List.of("--output", directory.toString()));
         if (isForeign()) {
             arguments.addAll(List.of("--module-path", jdk.resolve("jmods").toString()));
         }
         try {
-            Assemble.tool("jlink", arguments);
+            output(arguments);
         } catch (IOException e) {
             throw new IOException("cannot link a runtime with the JDK in " + jdk + (isForeign()
                     ? "; build with a JDK of the same version"
@@ -114,20 +116,29 @@ record JavaRuntime(Path jdk, Path directory) {
 
     /// The names of the `-XX` options that this runtime has. Some exist only on Linux, and each version of Java removes or renames some.
     Set<String> options() throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(directory.resolve("bin/java").toString(), "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:+UnlockExperimentalVMOptions", "-XX:+PrintFlagsFinal", "-version").redirectErrorStream(true);
-        builder.environment().keySet().removeIf(Training::isJavaVariable);
-        Process java = builder.start();
-        String output = new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = output(List.of(directory.resolve("bin/java").toString(), "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:+UnlockExperimentalVMOptions", "-XX:+PrintFlagsFinal", "-version"));
         Set<String> names = LISTED_OPTION.matcher(output).results().map(line -> line.group(1))
                 .collect(Collectors.toCollection(HashSet::new));
-        if (java.waitFor() != 0 || !names.contains("MaxHeapSize")) {
-            throw new IOException(String.join(" ", builder.command()) + " does not list the JVM's options; use Temurin 25: " + output);
+        if (!names.contains("MaxHeapSize")) {
+            throw new IOException("the JVM of " + jdk + " does not list its options; set JAVA_HOME to Temurin 25: " + output);
         }
         if (names.contains("G1IHOP")) {
             names.remove("InitiatingHeapOccupancyPercent"); // its former name, which causes a warning
         }
         return names;
+    }
+
+    /// Runs a program without Java's option variables. They may name an agent, which the runtime cannot load.
+    private static String output(List<String> command) throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().keySet().removeIf(Training::isJavaVariable);
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new IOException(String.join(" ", command) + " failed: " + output);
+        }
+        return output;
     }
 
     /// A JVM refuses to start with an option that it lacks.

@@ -60,6 +60,6 @@ record Elf(int machine, List<String> needed) {
         while (bytes.get(end) != 0) {
             end++;
         }
-        return new String(bytes.array(), start, end - start, US_ASCII);
+        return US_ASCII.decode(bytes.slice(start, end - start)).toString();
     }
 }
