@@ -79,6 +79,11 @@ final class LauncherIT {
     }
 
     @Test
+    void devNamesATmpdirThatItCannotUse() throws Exception {
+        assertThat(Dist.run("", List.of("env", "TMPDIR=/proc", Dist.HOME + "/bin/raftctl", "dev")).err()).contains("check TMPDIR");
+    }
+
+    @Test
     void aMissingTmpdirIsHarmless() throws Exception {
         assertThat(shell("export TMPDIR=$1/missing; \"$0/bin/raftctl\" --version; \"$0/bin/raftd\" --version").err()).isEmpty();
     }

@@ -82,7 +82,8 @@ final class DevCluster implements AutoCloseable {
         try {
             return startWithRetry(plan, 1);
         } catch (IOException e) {
-            throw CommandException.usage("unwritable", "the cluster cannot be started: " + e, "check --data-dir and the free space");
+            throw CommandException.usage("unwritable", "the cluster cannot be started: " + e,
+                    "check " + (plan.dataDir == null ? "TMPDIR" : "--data-dir") + " and the free space");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandException(ExitCode.INTERRUPTED, "interrupted", "startup was interrupted", "run the command again");

@@ -14,8 +14,8 @@ public final class StartCache {
         if (file != null && file.isEmpty()) {
             log.info("this distribution has no start-up cache, so the start takes longer; a build on this kind of machine has one");
         } else if (file != null && !System.getProperty("java.vm.info", "").matches(".*(sharing|aot).*")) {
-            log.warn("Java cannot use the start-up cache {}, so the start takes two to three times the CPU time; the usual cause is a heap "
-                    + "above 31 GiB; to see the reason, add -Xlog:aot to RAFTD_JAVA_OPTS", file);
+            log.warn("Java cannot use the start-up cache {}, so the start takes two to three times the CPU time; a heap of at most "
+                    + "-Xmx31g can use it; to see other reasons, add -Xlog:aot to RAFTD_JAVA_OPTS", file);
         }
     }
 }
