@@ -53,8 +53,10 @@ public final class WhyView {
 
     private static void printAnswer(Diagnosis diagnosis, Style style, LineOutput out) {
         out.message(style, Printable.line(diagnosis.answer()));
-        diagnosis.quorum().stream().filter(line -> !(out.isScreen() && diagnosis.first().sentence().contains(line)))
-                .forEach(line -> out.message("  " + Printable.line(line)));
+        // that cause counts the voters itself
+        if (!out.isScreen() || diagnosis.first().code() != CauseCode.QUORUM_LOST) {
+            diagnosis.quorum().forEach(line -> out.message("  " + Printable.line(line)));
+        }
     }
 
     private static void printDetails(Diagnosis diagnosis, LineOutput out) {
