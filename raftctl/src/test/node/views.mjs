@@ -93,6 +93,16 @@ export function viewChecks(url, open) {
             await page.context().close();
         },
 
+        'shows the times in an old incident as relative to it': async () => {
+            const page = await open(url);
+            const samples = await (await fetch(`${url}/v1/incidents/cluster?since=0`)).text();
+            const old = samples.replaceAll(/"detail":"[^"]*"/g, '"detail":"last heard 3.1 s ago"');
+            await page.route('**/v1/incidents/cluster*', route => route.fulfill({contentType: 'application/json', body: old}));
+            await page.reload();
+            await shows(page, '#incident-list', /Last heard 3.1 s earlier/);
+            await page.context().close();
+        },
+
         'names the objects of Kubernetes': async () => {
             const page = await open(`${url}/#keys`);
             for (const [parts, text] of [

@@ -62,16 +62,11 @@ final class LocalDiagnosis {
         if (openIncident != null) {
             log.add(openIncident.ended(nowMillis));
         }
-        openIncident = next == null ? null : new Incident(nowMillis, CODE, next.member(), detail(next));
+        openIncident = next == null ? null : new Incident(nowMillis, CODE, next.member(), next.code() + ": " + next.sentence());
         if (openIncident != null) {
             log.add(openIncident);
         }
         recorded = next;
-    }
-
-    /// An incident is read long after it was recorded, so a time such as `3.1 s ago` becomes relative to the incident.
-    private static String detail(Cause cause) {
-        return cause.code() + ": " + cause.sentence().replaceAll(" ago\\b", " earlier");
     }
 
     private static boolean isSame(@Nullable Cause one, @Nullable Cause other) {

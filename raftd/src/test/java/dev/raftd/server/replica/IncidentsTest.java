@@ -137,18 +137,6 @@ class IncidentsTest {
                 .satisfies(incident -> assertThat(incident.member()).isEqualTo(follower));
     }
 
-    @Test
-    void theTimesInADiagnosisAreRelativeToItsIncident() {
-        TestCluster cluster = TestCluster.of(3, 1);
-        long leader = cluster.leader();
-        long silent = cluster.follower();
-        cluster.links = cluster.nodes.keySet().stream().filter(id -> id != leader).map(id -> link(id, true)).toList();
-        cluster.kill(silent);
-        sampleSeconds(cluster, cluster.replica(leader).inspection(), 6);
-        assertThat(diagnoses(cluster.replica(leader).inspection())).extracting(Incident::detail)
-                .anyMatch(detail -> detail.matches(".* last heard from it [0-9.]+ s earlier")).noneMatch(detail -> detail.contains(" ago"));
-    }
-
     /// Writes entries that one follower has not acknowledged when the leader takes its sample.
     private static void sampleUnderLoad(TestCluster cluster, long leader, long slow) {
         cluster.holds = message -> message.type() == MessageType.MSG_APP_RESP && message.from() == slow;

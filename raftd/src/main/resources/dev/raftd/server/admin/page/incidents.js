@@ -69,6 +69,11 @@ function peaks(samplesByMember, since) {
         el('li', {}, el('time', {datetime: date.toISOString()}, clock(date).slice(0, 8)), ` ${name}: ${value} ${where}`));
 }
 
+/** An incident is read elsewhere and long after it was recorded. */
+function forLater(detail, reporter) {
+    return detail.replaceAll('this member', `member ${reporter}`).replaceAll(/(?<=\d (?:ms|s|min)) ago\b/g, ' earlier');
+}
+
 /** Joins the beginning and the end of each incident that a member recorded. */
 function withDurations(reporter, records) {
     const incidents = [];
@@ -88,7 +93,7 @@ function withDurations(reporter, records) {
             open.forEach(incident => incident.duration = `lasted until member ${reporter} restarted`);
             open = new Map();
         }
-        const incident = {key, code, at: atMillis, detail: detailWithKeys ?? detail.replaceAll('this member', `member ${reporter}`),
+        const incident = {key, code, at: atMillis, detail: detailWithKeys ?? forLater(detail, reporter),
             reporters: [reporter], duration: null};
         incidents.push(incident);
         if (!MOMENTARY.has(code)) {
