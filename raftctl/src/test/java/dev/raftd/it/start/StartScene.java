@@ -82,29 +82,31 @@ final class StartScene implements AutoCloseable {
         String[] columns = row.split(" *\\| *", -1);
         Ids ids = new Ids(columns[1].startsWith("etcd"));
         Path home = member.home();
-        // a shared JVM keeps its log open
-        shell(home, "find . -mindepth 1 ! -path ./log -delete; cp -a " + directory(columns[0], ids) + "/. .; rm -f b client");
-        String before = identity(home);
+        // Only the end of its process ends a member's background work. So in a shared JVM, no row may delete or reuse another's files.
+        Path files = Files.createTempDirectory(home, "row-");
+        String prefix = files.getFileName() + "/";
+        shell(home, "rm -f a b c client metrics; cp -a " + directory(columns[0], ids) + "/. " + prefix);
+        String before = identity(files);
         String[] answers = columns[2].split(" ", -1);
         ScriptedPeer a = new ScriptedPeer(home.resolve("a"), answers[0], ids);
         String result;
         try (a; var _ = new ScriptedPeer(home.resolve("c"), answers[answers.length - 1], ids)) {
-            member.launch(command(columns[1], ids));
+            member.launch(command(columns[1], ids).replaceAll("(--data-dir|--backup-to)=(?=\\w)", "$0" + prefix));
             result = outcome(member, a);
         }
-        String after = identity(home);
-        result += (after.equals(before) ? "" : " [identity changed]") + (Files.exists(home.resolve("data")) ? "" : " [no directory]")
-                + (Files.exists(home.resolve("data/set-aside-1/wal")) && !after.equals(before) ? " [set aside]" : "")
+        String after = identity(files);
+        result += (after.equals(before) ? "" : " [identity changed]") + (Files.exists(files.resolve("data")) ? "" : " [no directory]")
+                + (Files.exists(files.resolve("data/set-aside-1/wal")) && !after.equals(before) ? " [set aside]" : "")
                 + (a.notices.isEmpty() ? "" : " [notice of " + String.join(", ", a.notices) + "]");
         member.end();
-        return result.replace(home + "/", "").replace(root + "/", "").replace(url(0), "SOURCE").replace(url(1), "DEAD")
+        return result.replace(prefix, "").replace(home + "/", "").replace(root + "/", "").replace(url(0), "SOURCE").replace(url(1), "DEAD")
                 .replace(Identity.hex(ids.cluster()), "LISTED").replace(Identity.hex(ScriptedPeer.OTHER_CLUSTER), "OTHER")
                 .replaceAll(new Ids(true).of("b") + "|" + Long.toHexString(new Ids(true).of("b")), "B")
                 .replaceAll("\\b[0-9a-f]{16}\\b", "OWN");
     }
 
-    private static String identity(Path home) throws IOException {
-        Path file = home.resolve("data/identity");
+    private static String identity(Path files) throws IOException {
+        Path file = files.resolve("data/identity");
         return Files.exists(file) ? Files.readString(file).replaceAll("format.*|checksum.*", "") : "";
     }
 
