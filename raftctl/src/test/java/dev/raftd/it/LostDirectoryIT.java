@@ -2,6 +2,7 @@ package dev.raftd.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.MembersResponse;
 import dev.raftd.api.Paths;
 import dev.raftd.server.process.ExitStatus;
 import java.net.http.HttpResponse;
@@ -48,6 +49,18 @@ final class LostDirectoryIT {
         Member restored = machines.start(1, alone);
         machines.awaitKey(restored, "kept");
         assertThat(restored.get(Paths.KV + "/large").body()).contains(large);
+    }
+
+    @Test
+    @Tag("gate")
+    void aMemberThatLosesItsDirectoryBeforeItsFirstTickServesItsData() throws Exception {
+        Member member = machines.found(urls.subList(0, 1), "--heartbeat-interval=60000", "--election-timeout=300000").getFirst();
+        machines.shell("mv 'data 1' gone; rm -r gone");
+        machines.await("the loss", () -> !member.status().alarms().isEmpty());
+        assertThat(member.get(Paths.MEMBERS, MembersResponse.class).members().getFirst().clientUrl()).as("the announced URL").isNull();
+
+        assertThat(member.get(Paths.KV + "/kept?serializable=true").statusCode()).isEqualTo(200);
+        assertThat(machines.shell("raftctl snapshot save rescue.snap -e " + member.clientUrl)).contains("keys 1");
     }
 
     @Test

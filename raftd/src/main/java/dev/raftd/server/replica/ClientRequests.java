@@ -63,7 +63,7 @@ final class ClientRequests implements Requests {
     private final LongSupplier nanoTime;
     private final Counters counters;
     private final JourneyRecorder journeys;
-    private volatile boolean hasAnnounced;
+    private volatile boolean hasJoined;
     private final @Nullable ForwardedCalls forwarded;
 
     ClientRequests(Replica replica, RequestLimiter limiter, SnapshotFiles files, Replica.ReplicaEnvironment environment) {
@@ -400,15 +400,16 @@ final class ClientRequests implements Requests {
 
     @Override
     public boolean isJoining() {
-        if (hasAnnounced) {
+        if (hasJoined) {
             return false;
         }
         MemberView now = processor.view();
         MemberInfo me = now.store().members().get(self);
-        if (me != null && me.clientUrls() != null) {
-            hasAnnounced = true;
+        // any entry of this member proves it; the announcement may never follow, if the member loses its directory first
+        if ((me != null && me.clientUrls() != null) || processor.proposals.hasAppliedOwn() || processor.upkeep.hasLed()) {
+            hasJoined = true;
         }
-        return !hasAnnounced && expectsLeader();
+        return !hasJoined && expectsLeader();
     }
 
     @Override

@@ -76,7 +76,7 @@ final class LeaderMonitor implements LeaderFailover.Host {
     /// See [Requests#expectsLeader]. Any thread.
     boolean expectsLeader() {
         // in this order, because a member that wins the election publishes its view before it ends the expectation
-        return timeout.isElectionExpected(processor.tick()) || processor.view().leader() != 0;
+        return timeout.isElectionExpected(processor.tick()) || (processor.view().leader() != 0 && !processor.isWithdrawn());
     }
 
     @Override

@@ -40,7 +40,7 @@ import java.util.function.Function;
 /// both copies are committed, the store skips the second one. If later writes of this member were applied first, the store skips both
 /// copies, and the write has definitely not been applied.
 ///
-/// Confined to the raft loop.
+/// Confined to the raft loop, except for [#hasAppliedOwn].
 final class Proposals {
     private static final int BATCH_ENTRIES_MAX = 1_000;
     /// Maximum size of a batch; a larger write is proposed alone.
@@ -91,6 +91,7 @@ final class Proposals {
     private long proposedBytes;
     private boolean isWindowFull;
     private boolean hasWindowOpened;
+    private volatile boolean hasAppliedOwn;
 
     Proposals(long self, long incarnation, Counters counters, JourneyRecorder journeys) {
         this.self = self;
@@ -269,6 +270,11 @@ final class Proposals {
         overwritten(e);
     }
 
+    /// Whether the store has reached an entry that this process proposed. Any thread.
+    boolean hasAppliedOwn() {
+        return hasAppliedOwn;
+    }
+
     private interface Responder {
         void answer(PendingWrite w);
     }
@@ -276,6 +282,9 @@ final class Proposals {
     private void answer(Entry e, ProposalOrigin origin, Responder responder) {
         PendingWrite w = origin.member() == self && origin.incarnation() == incarnation ? bySequence.get(origin.sequence()) : null;
         if (w != null && claim(w)) {
+            if (!hasAppliedOwn) {
+                hasAppliedOwn = true;
+            }
             responder.answer(w);
             if (w.index == 0) {
                 journeys.forwarded(e.index(), e.term(), w.receivedNanos, w.proposedNanos, w.forwardedNanos);

@@ -81,7 +81,7 @@ final class ReadyProcessor implements ReadyHandler {
     private final DiskParts storage;
     private final Counters counters;
     private final JourneyRecorder journeys;
-    private final Proposals proposals;
+    final Proposals proposals;
     private final PendingReads reads;
     private final PendingChanges changes;
     private final PendingTransfers transfers = new PendingTransfers();
@@ -90,7 +90,7 @@ final class ReadyProcessor implements ReadyHandler {
     private final LeaseClock leases;
     private final LevelNegotiation levels;
     private final LeaseKeeper leaseKeeper;
-    private final StoreUpkeep upkeep;
+    final StoreUpkeep upkeep;
     private final Handover handover;
     private final Applier applier;
     private final ClusterEvents events;

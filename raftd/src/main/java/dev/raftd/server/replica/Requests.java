@@ -146,7 +146,7 @@ public interface Requests {
     long leader();
 
     /// Whether a leader is known, or was heard less than two election timeouts ago. While this holds, a call that needs a leader should
-    /// wait for the election instead of failing.
+    /// wait for the election instead of failing. A member without its directory hears no leader, so the one that it knows does not count.
     default boolean expectsLeader() {
         return leader() != 0;
     }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Proposes the commands that keep the store up to date, and reports a store that rejects writes. Confined to the raft loop.
+/// Proposes the commands that keep the store up to date, and reports a store that rejects writes. Confined to the raft loop,
+/// except for [#hasLed].
 final class StoreUpkeep {
     private static final Logger LOG = LoggerFactory.getLogger(StoreUpkeep.class);
     /// Number of old versions that a compaction drops per tick. It drops the old versions of a key together, so it may exceed this.
@@ -37,6 +38,7 @@ final class StoreUpkeep {
     private final long startCommit;
     private boolean announcing;
     private boolean compacting;
+    private volatile boolean hasLed;
 
     StoreUpkeep(ReadyProcessor processor, ReadyProcessor.ReplicaParts parts, Applier applier) {
         this.processor = processor;
@@ -69,10 +71,18 @@ final class StoreUpkeep {
 
     /// Call it after entries were applied, and before their clients get an answer.
     void applied(StoreState before, StoreState after) {
+        if (!hasLed && processor.view().leads() && applier.term() == processor.view().term()) {
+            hasLed = true;
+        }
         if (before.spaceAlarm() != after.spaceAlarm() || before.corruptAlarm() || after.corruptAlarm()
                 || before.appliedIndex() < startCommit) {
             reportAlarms(after);
         }
+    }
+
+    /// Whether the store has reached an entry that this process appended as the leader. Any thread.
+    boolean hasLed() {
+        return hasLed;
     }
 
     private void reportAlarms(StoreState store) {
