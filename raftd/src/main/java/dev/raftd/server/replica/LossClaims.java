@@ -188,14 +188,14 @@ public final class LossClaims {
     private Writes writes(long witness, Claim claim) {
         boolean isReplayed = revisionAtStart.isDone();
         StoreState store = replica.view().store();
+        boolean hasWritten = isReplayed && store.revision() > revisionAtStart.join() && store.appliedIndex() > lastIndexAtStart;
         if (claim == Claim.LATER_START) {
             // the data has no mark where the lost start branched off, so only the writes of this process count
-            boolean hasWritten = isReplayed && store.revision() > revisionAtStart.join() && store.appliedIndex() > lastIndexAtStart;
             return hasWritten || verdicts.isDisputedBy(witness) ? Writes.SOME : Writes.NONE;
         }
         // a restored store begins with a snapshot that has data, but it has no client URL before its first leader
         boolean hasOwnData = log.firstIndex() == 1 || store.members().values().stream().anyMatch(member -> member.clientUrls() != null);
-        if (hasOwnData && !store.isUnused()) {
+        if (hasWritten || (hasOwnData && !store.isUnused())) {
             return Writes.SOME;
         }
         boolean hasSeenElection = log.initialState().hardState().term() > 1;

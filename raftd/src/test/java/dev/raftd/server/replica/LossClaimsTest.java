@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.condition.Effects;
 import dev.raftd.raftpb.MessageType;
+import dev.raftd.server.storage.Recovery;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -51,6 +52,24 @@ final class LossClaimsTest {
         cluster.until("a second cluster",
                 () -> mustStop(witness) || cluster.replica(member).conditions().has(Effects.SECOND_CLUSTER));
         assertThat(mustStop(witness)).isFalse();
+    }
+
+    /// Without a client URL, a store whose log begins with a snapshot looks like a restored one that has never run.
+    @Test
+    void aMemberThatHasAppliedWritesBeforeAnyAnnouncementDoesNotStop() {
+        ReplicaConfig.ReplicaLimits d = ReplicaConfig.ReplicaLimits.DEFAULT;
+        TestCluster young = TestCluster.of(3, 1, new ReplicaConfig.ReplicaLimits(d.requestTimeoutTicks(), d.waitingMax(),
+                new ReplicaConfig.Compaction(500_000, 0), d.promoteLagMax(), d.readys(), d.flow(), d.stalledMillis()));
+        long id = young.follower();
+        Recovery.Recovered stored = Objects.requireNonNull(young.nodes.get(id).recovered);
+        LossClaims ofYoung = new LossClaims(young.replica(id), stored, "/data", () -> (_, _) -> null);
+        for (int i = 0; i < 10; i++) {
+            young.put(young.leader(), "a", "v".repeat(300_000));
+        }
+        assertThat(stored.log().firstIndex()).isGreaterThan(1);
+        assertThat(young.store(id).members().values()).allMatch(each -> each.clientUrls() == null);
+
+        assertThat(ofYoung.mustStop(young.leader(), LossClaims.Claim.OTHER_DIRECTORY)).isFalse();
     }
 
     @Test
