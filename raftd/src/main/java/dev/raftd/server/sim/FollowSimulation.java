@@ -188,6 +188,10 @@ public final class FollowSimulation {
         }
         scene.healSource();
         scene.healCopy();
+        if (source.history().revision() == copy.copiedRevision) {
+            // behind a watch that hangs, an idle source at the copy's revision looks unchanged
+            apply(clients.uniquePut());
+        }
         scene.await("STOPS", () -> scene.all(member -> status(member).state().equals(FollowStatus.STOPPED)));
         world.coverage.hit("stop: " + Objects.requireNonNull(status(world.running().getFirst()).problem()).replaceAll("\\d+|;.*", ""));
         scene.disturb();
