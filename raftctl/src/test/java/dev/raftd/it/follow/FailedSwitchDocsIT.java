@@ -109,7 +109,8 @@ final class FailedSwitchDocsIT extends CopySiteFixture {
         leader.switchOver(SKIP_CLIENTS);
         long revision = archivedPut("only on the copy");
         loseQuorum();
-        List<String> commands = leader.raftctl("why").lines().filter(line -> line.startsWith("    raftd ")).toList();
+        List<String> commands = leader.raftctl("why").replace("    #   ", "    ").lines().filter(line -> line.startsWith("    raftd "))
+                .toList();
         assertThat(commands).isNotEmpty();
         leader.kill();
         etcd.kill();
