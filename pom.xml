@@ -94,6 +94,8 @@
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
+    <!-- After a change, write json-rules.txt again with .ci/kubernetes-json-rules. -->
+    <kubernetes-proto.version>27.0.1</kubernetes-proto.version>
     <logback.version>1.6.6</logback.version>
     <minio.version>9.0.4</minio.version>
     <netty.version>4.2.18.Final</netty.version>
@@ -119,6 +121,7 @@
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.squareup.okhttp3</groupId><artifactId>okhttp-jvm</artifactId><version>${okhttp.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
+      <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-proto</artifactId><version>${kubernetes-proto.version}</version></dependency>
       <dependency>
         <groupId>io.minio</groupId><artifactId>minio</artifactId><version>${minio.version}</version>
         <!-- The plain S3 calls need none of these, except OkHttp, which is present as okhttp-jvm. -->

@@ -3,7 +3,6 @@ package dev.raftd.ctl.command;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.CountResponse;
 import dev.raftd.api.GetResponse;
-import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.KvOperation.GetKeys;
 import dev.raftd.ctl.client.KvOperation.KeyDetail;
 import dev.raftd.ctl.client.KvOperation.KeyOrder;
@@ -26,7 +25,8 @@ import picocli.CommandLine.TypeConversionException;
 
 @Command(name = "get", description = {"Prints the value of a key, quoted if it is not printable text.",
         "With --prefix, prints all keys that start with KEY and their values, one per line.",
-        "With END, prints the keys from KEY up to but excluding END in the same way."})
+        "With END, prints the keys from KEY up to but excluding END in the same way."}, footer = {"",
+                "Example: raftctl get KEY --at 1h --decode yaml --for-apply | kubectl apply -f -"})
 final class GetCommand implements Callable<Integer> {
     private final Invocation invocation;
 
@@ -76,6 +76,16 @@ final class GetCommand implements Callable<Integer> {
     @Option(names = "--raw", description = "Print the exact bytes of the value and nothing else.")
     private boolean raw;
 
+    @Option(names = "--at", paramLabel = "REVISION|TIME", description = "Read as of a revision, or a time such as 7:35 or "
+            + "'20 minutes ago', from the history or else from the archive.")
+    private @Nullable String at;
+
+    @Option(names = "--decode", paramLabel = "json|yaml", description = "Print a Kubernetes object, or any JSON, as kubectl does.")
+    private @Nullable String decode;
+
+    @Option(names = "--for-apply", description = "With --decode, omit the status and what Kubernetes assigns.")
+    private boolean forApply;
+
     @Mixin
     private DescribeOption describe = new DescribeOption();
 
@@ -86,16 +96,25 @@ final class GetCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandException, RequestException {
         checkOptions();
+        checkDecoding();
         GetKeys get = operation();
-        if (invocation.isEtcdctlJson()) {
-            return GatewayOperation.run(invocation, get);
+        boolean isKeyOrPlainPrefix = get.keys().isSingleKey() || (prefix && !valuesOnly && get.order().equals(KeyOrder.BY_KEY));
+        if (invocation.isEtcdctlJson() || !isKeyOrPlainPrefix) {
+            if (at != null || decode != null) {
+                throw CommandException.usage("usage", (at != null ? "--at" : "--decode") + " reads one key, or a prefix in key order",
+                        "remove END, --from-key, --sort-by, --order, --print-value-only and -w json");
+            }
+            return GatewayOperation.show(invocation, get, invocation.gateway().run(get), values());
         }
-        if (get.keys().isSingleKey()) {
-            return getKey(get.serializable());
+        long readRevision = at == null ? revision : Moment.parse("--at", at).revision(invocation);
+        KeyReader reader = new KeyReader(invocation, new KeySelection(get.keys().key(), readRevision, get.serializable(), keysOnly),
+                at != null);
+        long keysMax = limit == 0 ? Long.MAX_VALUE : limit;
+        if (decode != null) {
+            DecodedOutput output = new DecodedOutput(invocation, decode.equals("yaml"), forApply);
+            return prefix ? output.list(reader, keysMax) : output.one(reader.key().kv());
         }
-        return prefix && !valuesOnly && get.order().equals(KeyOrder.BY_KEY)
-                ? getPrefix(get)
-                : GatewayOperation.show(invocation, get, invocation.gateway().run(get), values());
+        return prefix ? getPrefix(reader, keysMax) : getKey(reader.key());
     }
 
     private GetKeys operation() {
@@ -145,17 +164,31 @@ final class GetCommand implements Callable<Integer> {
         }
     }
 
-    private int getPrefix(GetKeys get) throws CommandException, RequestException {
-        Cluster cluster = invocation.cluster();
-        KeySelection keys = new KeySelection(get.keys().key(), revision, get.serializable(), keysOnly);
-        long keysMax = limit == 0 ? Long.MAX_VALUE : limit;
+    private void checkDecoding() throws CommandException {
+        if (at != null && revision != 0) {
+            throw CommandException.usage("usage", "--at and --rev cannot be combined", "use one of them");
+        }
+        if (decode == null && forApply) {
+            throw CommandException.usage("usage", "--for-apply needs --decode", "add --decode yaml");
+        }
+        if (decode != null && !decode.equals("json") && !decode.equals("yaml")) {
+            throw CommandException.usage("usage", "--decode is '" + decode + "'", "use json or yaml");
+        }
+        if (decode != null && (raw || count || keysOnly || describe.isForced())) {
+            throw CommandException.usage("usage", "only one of these is allowed: --decode, --raw, --count, --keys-only, --describe",
+                    "see 'raftctl get --help'");
+        }
+    }
+
+    private int getPrefix(KeyReader reader, long keysMax) throws RequestException {
         if (count) {
-            return invocation.show(cluster.count(keys), KeyValueView::count);
+            return invocation.show(reader.count(), KeyValueView::count);
         }
         if (invocation.isJson()) {
-            invocation.out().json(cluster.range(keys, keysMax));
+            invocation.out().json(reader.range(keysMax));
         } else {
-            cluster.pages(keys, keysMax, page -> KeyValueView.lines(page, keysOnly, values(), invocation.out()));
+            ValueText values = values();
+            reader.forEach(keysMax, kv -> KeyValueView.line(kv, keysOnly, values, invocation.out()));
         }
         return ExitCode.OK;
     }
@@ -168,10 +201,7 @@ final class GetCommand implements Callable<Integer> {
         }
     }
 
-    private int getKey(boolean withoutQuorum) throws CommandException, RequestException {
-        Bytes key = parseKey();
-        Cluster cluster = invocation.cluster();
-        GetResponse answer = revision == 0 ? cluster.get(key, withoutQuorum) : cluster.get(key, revision, withoutQuorum);
+    private int getKey(GetResponse answer) {
         if (raw) {
             invocation.out().raw(answer.kv().value().array());
             return ExitCode.OK;

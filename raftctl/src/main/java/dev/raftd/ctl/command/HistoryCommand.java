@@ -36,12 +36,19 @@ final class HistoryCommand implements Callable<Integer> {
     @Mixin
     private DescribeOption describe = new DescribeOption();
 
+    @Mixin
+    private DiffOption diff = new DiffOption();
+
     HistoryCommand(Invocation invocation) {
         this.invocation = invocation;
     }
 
     @Override
     public Integer call() throws CommandException, RequestException {
+        diff.check();
+        if (key == null && diff.isOn()) {
+            throw CommandException.usage("usage", "--diff needs a KEY", "name a key, or remove --diff");
+        }
         if (key == null) {
             return IncidentSurvey.show(invocation, Instant.now().minus(INCIDENTS_PERIOD).toEpochMilli());
         }
@@ -51,8 +58,10 @@ final class HistoryCommand implements Callable<Integer> {
                     "key " + Printable.quoted(key) + " never existed, or all its changes have been compacted",
                     ErrorCode.KEY_NOT_FOUND.next());
         }
-        return invocation.show(AuthoredHistory.of(history, authors(key)),
-                (changes, out) -> changes.print(describe.valueText(invocation), out));
+        AuthoredHistory authored = AuthoredHistory.of(history, authors(key));
+        return diff.isOn()
+                ? DiffOutput.history(invocation, authored, diff.showsSecrets())
+                : invocation.show(authored, (changes, out) -> changes.print(describe.valueText(invocation), out));
     }
 
     /// The changes are useful without their authors, so a failure is only a warning.

@@ -13,13 +13,10 @@ import dev.raftd.ctl.client.KeySelection;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.command.RevertPlan.Effect;
 import dev.raftd.ctl.command.RevertPlan.Step;
-import dev.raftd.ctl.command.RevisionLookup.FoundRevision;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.text.TimeText;
 import java.io.IOException;
-import java.time.DateTimeException;
-import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,8 +39,6 @@ final class RevertCommand implements Callable<Integer> {
     private static final int JSON_KEYS = 10_000;
     private static final int VALUE_CHARACTERS = 60;
     private static final String CONTINUE = "to continue with the same target, run: ";
-    private static final String USE_REVISION = "use --to REVISION; "
-            + "'raftctl history KEY' shows the revisions at which a key was changed or deleted";
     /// Before the preview, these errors mean that the user must choose another target.
     private static final Set<ErrorCode> BAD_TARGET = Set.of(ErrorCode.NO_ARCHIVE, ErrorCode.NOT_IN_ARCHIVE, ErrorCode.NOT_FOUND,
             ErrorCode.REVISION_IN_FUTURE, ErrorCode.INVALID_ARGUMENT);
@@ -104,13 +99,15 @@ final class RevertCommand implements Callable<Integer> {
             throw CommandException.usage("usage", all ? "--prefix and --all cannot be combined" : "--prefix is missing or empty",
                     "name a prefix, or use --all for all keys");
         }
-        ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
-        ZonedDateTime time = time(now);
+        Moment moment = Moment.parse("--to", to);
+        ZonedDateTime time = moment.time();
         toTime = time == null ? null : TimeText.format(time);
         fixedTarget = toTime == null ? to : toTime;
         PastableCommand command = command();
         try (TerminationNotice _ = new TerminationNotice(invocation, () -> terminated(command))) {
-            return revert(time == null ? Long.parseLong(to) : resolve(time, now));
+            long revision = moment.revision(invocation);
+            fixedTarget = Long.toString(revision);
+            return revert(revision);
         } catch (RequestException e) {
             if (e.is(ErrorCode.READ_ONLY_COPY)) {
                 throw e.reworded(e.problem().detail(), "revert on the source if it is a raftd; for etcd, see 'raftd backup export --help'");
@@ -180,61 +177,13 @@ final class RevertCommand implements Callable<Integer> {
                 try (KeyCursor past = new ArchiveClient(cluster, progress::update).keys(keys, revision)) {
                     planner.compare(keys, past, plan);
                 } catch (RequestException e) {
-                    throw withoutArchive(e, compacted.problem().detail(),
-                            "choose a revision that the store has, or read the keys from a backup with 'raftd restore'");
+                    throw Moment.withoutArchive(e, compacted);
                 }
                 return run(plan, revision, "archive", progress);
             }
         } catch (IOException e) {
             throw FileDownload.ioError("cannot use a temporary file in " + System.getProperty("java.io.tmpdir"), e);
         }
-    }
-
-    /// Null if `--to` is a revision.
-    private @Nullable ZonedDateTime time(ZonedDateTime now) throws CommandException {
-        if (to.matches("-?\\d+")) {
-            if (!to.matches("0*[1-9]\\d{0,17}")) {
-                throw CommandException.usage("usage", "--to: " + to + " is not a revision", "use a number from 1 to the store's revision");
-            }
-            return null;
-        }
-        try {
-            return TimeText.moment(to, now);
-        } catch (DateTimeException e) {
-            throw CommandException.usage("usage", "--to: " + e.getMessage(), "use such a time, or a revision");
-        }
-    }
-
-    /// Finds the revision at a time, and prints it at once, because a killed process cannot print it later.
-    private long resolve(ZonedDateTime time, ZonedDateTime now) throws CommandException, RequestException {
-        String described = TimeText.describe(time, now);
-        FoundRevision found;
-        try (ProgressLine progress = new ProgressLine(invocation)) {
-            found = new RevisionLookup(invocation.cluster(), time.toInstant().toEpochMilli(), progress).find();
-        } catch (RequestException e) {
-            RequestException explained = e.is(ErrorCode.ARCHIVE_UNREADABLE)
-                    ? e.reworded("no member remembers that time; " + e.problem().detail(), e.problem().next() + ", or " + USE_REVISION)
-                    : withoutArchive(e, "the revision at that time is unknown", USE_REVISION);
-            throw explained.reworded("--to is " + described + ": " + explained.problem().detail(), explained.problem().next());
-        }
-        fixedTarget = Long.toString(found.revision());
-        // with -o json, programs read standard error as one object
-        if (!invocation.isJson()) {
-            invocation.session().err().message("--to is " + described + ": revision " + found.revision()
-                    + (found.isExact()
-                            ? ""
-                            : ", which may lack writes of the " + RevisionLookup.TOLERANCE_SECONDS + " s before that time"));
-        }
-        return found.revision();
-    }
-
-    /// Explains why the archive was needed.
-    private static RequestException withoutArchive(RequestException e, String need, String next) {
-        if (e.is(ErrorCode.PERMISSION_DENIED)) {
-            return e.reworded(need + ", because " + e.problem().detail(), next);
-        }
-        boolean hasNone = e.is(ErrorCode.NO_ARCHIVE) || e.is(ErrorCode.NOT_FOUND);
-        return hasNone ? e.reworded(need + "; the member has no archive, because it runs without --backup-to", next) : e;
     }
 
     private int run(RevertPlan plan, long revision, String source, ProgressLine progress)

@@ -69,6 +69,9 @@ final class WatchCommand implements Callable<Integer> {
     @Mixin
     private DescribeOption describe = new DescribeOption();
 
+    @Mixin
+    private DiffOption diff = new DiffOption();
+
     WatchCommand(Invocation invocation) {
         this.invocation = invocation;
     }
@@ -90,6 +93,10 @@ final class WatchCommand implements Callable<Integer> {
         }
         if (showPrevious && !command.isEmpty()) {
             throw CommandException.usage("usage", "--prev and COMMAND cannot be combined", "remove --prev");
+        }
+        diff.check();
+        if (diff.isOn() && !command.isEmpty()) {
+            throw CommandException.usage("usage", "--diff and COMMAND cannot be combined", "remove --diff");
         }
         if (initial && from != null) {
             throw CommandException.usage("usage", "only one of these is allowed: --initial, --from", "see 'raftctl watch --help'");
@@ -131,7 +138,7 @@ final class WatchCommand implements Callable<Integer> {
     ///
     /// @return false if changes were compacted before they were reported; the caller must then read the keys again
     private boolean follow(Cluster cluster, @Nullable Long after) throws CommandException, RequestException {
-        KeyWatch.Keys keys = new KeyWatch.Keys(key(), prefix, showPrevious, end == null ? null : Bytes.utf8(end));
+        KeyWatch.Keys keys = new KeyWatch.Keys(key(), prefix, showPrevious || diff.isOn(), end == null ? null : Bytes.utf8(end));
         try (KeyWatch watch = new KeyWatch(cluster, keys, after, this::reportDisconnect)) {
             for (WatchFrame frame = watch.next(); frame != null && !invocation.out().isBroken(); frame = watch.next()) {
                 if (frame.compacted() != null && initial) {
@@ -170,6 +177,10 @@ final class WatchCommand implements Callable<Integer> {
     }
 
     private void show(KeyChange change) throws CommandException {
+        if (diff.isOn()) {
+            DiffOutput.watched(invocation, change, diff.showsSecrets());
+            return;
+        }
         if (command.isEmpty()) {
             invocation.show(change, (shown, out) -> KeyValueView.change(shown, describe.valueText(invocation), out));
             return;

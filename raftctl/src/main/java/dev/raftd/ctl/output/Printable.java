@@ -38,7 +38,7 @@ public final class Printable {
     }
 
     /// Escapes unprintable characters in JSON. They only occur inside strings, where JSON allows Unicode escapes.
-    static String json(String json) {
+    public static String json(String json) {
         if (json.codePoints().allMatch(Printable::isPrintable)) {
             return json;
         }

@@ -34,6 +34,10 @@ public record AuthoredHistory(long revision, List<AuthoredChange> changes) {
                 history.changes().stream().map(change -> new AuthoredChange(change, byRevision.get(change.revision()))).toList());
     }
 
+    public static String timeAndClient(ChangeAuthor author) {
+        return TIME.format(Instant.ofEpochMilli(author.atMillis())) + " by " + ClientsView.name(author.client());
+    }
+
     /// If the rows are too wide for the screen, prints each author below its change instead of truncating the values.
     public void print(ValueText values, LineOutput out) {
         // scripts rely on the positions of the first three columns
@@ -46,7 +50,7 @@ public record AuthoredHistory(long revision, List<AuthoredChange> changes) {
             String time = row.author == null ? "-" : TIME.format(Instant.ofEpochMilli(row.author.atMillis()));
             String client = row.author == null ? "-" : ClientsView.name(row.author.client());
             wide.row(change.revision(), change.version(), text, time, client);
-            narrow.row(change.revision(), change.version(), text).note(row.author == null ? "by -" : time + " by " + client);
+            narrow.row(change.revision(), change.version(), text).note(row.author == null ? "by -" : timeAndClient(row.author));
         }
         out.table(wide.fits(out) ? wide : narrow);
     }

@@ -32,11 +32,8 @@ public final class KeyValueView {
         out.line(Long.toString(answer.count()));
     }
 
-    /// Prints one line per key.
-    public static void lines(RangeResponse page, boolean keysOnly, ValueText values, LineOutput out) {
-        for (KeyValue kv : page.kvs()) {
-            out.line(Printable.word(kv.key()) + (keysOnly ? "" : " " + values.word(kv.key(), kv.value())));
-        }
+    public static void line(KeyValue kv, boolean keysOnly, ValueText values, LineOutput out) {
+        out.line(Printable.word(kv.key()) + (keysOnly ? "" : " " + values.word(kv.key(), kv.value())));
     }
 
     public static void range(RangeResponse answer, ValueText values, LineOutput out) {

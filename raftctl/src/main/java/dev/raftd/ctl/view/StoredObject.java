@@ -1,5 +1,8 @@
 package dev.raftd.ctl.view;
 
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import com.fasterxml.jackson.dataformat.cbor.CBORParser;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
@@ -14,7 +17,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// What a binary value of the Kubernetes API server reveals without a schema. Any client can write the value, so the texts must be escaped.
-sealed interface StoredObject {
+public sealed interface StoredObject {
+    Bytes PROTOBUF_MAGIC = Bytes.utf8("k8s\0");
+    /// The tag "self-described CBOR" of RFC 8949.
+    Bytes CBOR_MAGIC = Bytes.of(new byte[]{(byte) 0xd9, (byte) 0xd9, (byte) 0xf7});
+
     /// Null for any other value, including JSON.
     static @Nullable StoredObject of(Bytes value) {
         StoredObject object = Encrypted.of(value);
@@ -31,7 +38,7 @@ sealed interface StoredObject {
         private static final Pattern PREFIX = Pattern.compile("k8s:enc:([a-z0-9]+):(v\\d+):([^:]+):");
         private static final int PREFIX_SIZE_MAX = 300;
 
-        static @Nullable Encrypted of(Bytes value) {
+        public static @Nullable Encrypted of(Bytes value) {
             Matcher prefix = PREFIX.matcher(new String(value.array(), 0, Math.min(value.size(), PREFIX_SIZE_MAX), StandardCharsets.UTF_8));
             return prefix.lookingAt() ? new Encrypted(prefix.group(1), prefix.group(2), prefix.group(3)) : null;
         }
@@ -48,9 +55,6 @@ sealed interface StoredObject {
     }
 
     record Plain(String apiVersion, String kind, String namespace, String name, String encoding) implements StoredObject {
-        private static final Bytes PROTOBUF_MAGIC = Bytes.utf8("k8s\0");
-        /// The tag "self-described CBOR" of RFC 8949.
-        private static final Bytes CBOR_MAGIC = Bytes.of(new byte[]{(byte) 0xd9, (byte) 0xd9, (byte) 0xf7});
         /// The longest name that Kubernetes accepts.
         private static final int CHARACTERS_MAX = 253;
 
@@ -111,9 +115,39 @@ sealed interface StoredObject {
         }
 
         private static Plain cbor(Bytes value) throws IOException {
-            CborDocument object = new CborDocument(value.array(), CBOR_MAGIC.size());
-            return new Plain(object.text("apiVersion"), object.text("kind"), object.text("metadata", "namespace"),
-                    object.text("metadata", "name"), "CBOR");
+            return new Plain(cborText(value, "apiVersion"), cborText(value, "kind"), cborText(value, "metadata", "namespace"),
+                    cborText(value, "metadata", "name"), "CBOR");
+        }
+
+        /// The string under a path of map keys; empty if a key is missing.
+        private static String cborText(Bytes value, String... path) throws IOException {
+            try (CBORParser parser = new CBORFactory().createParser(value.array())) {
+                parser.nextToken();
+                for (String key : path) {
+                    if (!seek(parser, key)) {
+                        return "";
+                    }
+                }
+                // Kubernetes writes its strings as byte strings
+                return parser.hasToken(JsonToken.VALUE_STRING)
+                        ? parser.getText()
+                        : new String(parser.getBinaryValue(), StandardCharsets.UTF_8);
+            }
+        }
+
+        private static boolean seek(CBORParser parser, String key) throws IOException {
+            if (!parser.isExpectedStartObjectToken()) {
+                throw new IOException("expected a map");
+            }
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                boolean isWanted = key.equals(parser.currentName());
+                parser.nextToken();
+                if (isWanted) {
+                    return true;
+                }
+                parser.skipChildren();
+            }
+            return false;
         }
 
         @Override

@@ -1,0 +1,62 @@
+package dev.raftd.ctl.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.raftd.api.KeyValue;
+import dev.raftd.api.Problem;
+import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.kubernetes.ApplyForm;
+import dev.raftd.ctl.kubernetes.ObjectPrinter;
+import dev.raftd.ctl.kubernetes.StoredValue;
+import dev.raftd.ctl.kubernetes.UndecodableException;
+import dev.raftd.ctl.output.Printable;
+import java.util.function.Consumer;
+
+/// Prints values for `get --decode`. This is a separate class so that a plain `get` does not load the decoder.
+final class DecodedOutput {
+    private final Invocation invocation;
+    private final ObjectPrinter printer;
+    private final boolean isForApply;
+    private int exitCode = ExitCode.OK;
+
+    DecodedOutput(Invocation invocation, boolean isYaml, boolean isForApply) {
+        this.invocation = invocation;
+        this.isForApply = isForApply;
+        printer = isYaml ? ObjectPrinter.yaml(invocation.out()) : ObjectPrinter.json(invocation.out());
+    }
+
+    /// @return the exit status
+    int one(KeyValue kv) {
+        decode(kv, printer::print);
+        return exitCode;
+    }
+
+    /// Reports each value that cannot be decoded, and continues.
+    ///
+    /// @return the exit status
+    int list(KeyReader keys, long limit) throws RequestException {
+        keys.forEach(limit, kv -> decode(kv, printer::printItem));
+        printer.endList();
+        return exitCode;
+    }
+
+    private void decode(KeyValue kv, Consumer<JsonNode> print) {
+        String subject = "the value of " + Printable.quoted(kv.key()) + " ";
+        try {
+            JsonNode value = StoredValue.read(kv);
+            if (!isForApply) {
+                print.accept(value);
+                return;
+            }
+            ApplyForm form = ApplyForm.of(value);
+            print.accept(form.object());
+            // with JSON output, programs expect only JSON errors on standard error
+            if (!invocation.isJson()) {
+                form.warnings().forEach(warning -> invocation.session().err().message(Printable.line("warning: " + subject + warning)));
+            }
+        } catch (UndecodableException e) {
+            exitCode = ExitCode.DAMAGED;
+            FailureMapper.print(Problem.of(0, "undecodable", subject + e.reason(), null, e.next()), invocation.isJson(),
+                    invocation.session().err());
+        }
+    }
+}

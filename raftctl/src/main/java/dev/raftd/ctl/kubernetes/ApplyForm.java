@@ -1,0 +1,148 @@
+package dev.raftd.ctl.kubernetes;
+
+import static dev.raftd.ctl.kubernetes.TreeReader.NODES;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// An object without its status and without what the cluster has assigned, so that `kubectl apply` can create it again.
+///
+/// @param warnings what may still go wrong; each completes a sentence that begins with the object
+public record ApplyForm(ObjectNode object, List<String> warnings) {
+    private static final List<String> ASSIGNED_METADATA = List.of("uid", "resourceVersion", "generation", "selfLink", "managedFields",
+            "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds");
+    private static final List<String> ASSIGNED_ANNOTATIONS = List.of("kubectl.kubernetes.io/last-applied-configuration",
+            "deployment.kubernetes.io/revision", "deprecated.daemonset.template.generation", "pv.kubernetes.io/bind-completed",
+            "pv.kubernetes.io/bound-by-controller");
+    /// The API server adds them when a deletion begins.
+    private static final List<String> DELETION_FINALIZERS = List.of("foregroundDeletion", "orphan",
+            "customresourcecleanup.apiextensions.k8s.io");
+    private static final List<String> JOB_UID_LABELS = List.of("controller-uid", "batch.kubernetes.io/controller-uid");
+    private static final Pattern BUILT_IN_PRERELEASE = Pattern.compile("[a-z.]+\\.k8s\\.io/v\\d+(alpha|beta)\\d+");
+    private static final FieldPath SPEC = FieldPath.ROOT.field("spec");
+
+    /// Changes the value.
+    public static ApplyForm of(JsonNode value) throws UndecodableException {
+        if (!StoredValue.isObject(value) || !(value instanceof ObjectNode object)) {
+            throw new UndecodableException("is not a Kubernetes object", "remove --for-apply");
+        }
+        ObjectNode metadata = child(object, "metadata");
+        ObjectNode spec = child(object, "spec");
+        switch (StoredValue.groupKind(object)) {
+            case "Service" -> releaseAddresses(object, spec);
+            case "Pod" -> {
+                removeUnlessOwned(object, spec, SPEC, "nodeName");
+                spec.remove("ephemeralContainers");
+            }
+            // with the uid of a deleted claim, the volume would be released, and perhaps deleted
+            case "PersistentVolume" -> child(spec, "claimRef").remove(List.of("uid", "resourceVersion"));
+            case "Job.batch" -> removeGeneratedSelector(metadata, spec);
+            case "CustomResourceDefinition.apiextensions.k8s.io" -> convertDefinition(object, spec);
+            // the API server stores this kind in a version that it no longer serves, with the same fields
+            case "APIService.apiregistration.k8s.io" -> object.put("apiVersion", "apiregistration.k8s.io/v1");
+            default -> {
+                // only the metadata has assigned fields
+            }
+        }
+        object.remove("status");
+        metadata.remove(ASSIGNED_METADATA);
+        child(metadata, "annotations").remove(ASSIGNED_ANNOTATIONS);
+        if (metadata.get("finalizers") instanceof ArrayNode finalizers) {
+            finalizers.removeIf(finalizer -> DELETION_FINALIZERS.contains(finalizer.asText()));
+        }
+        metadata.removeIf(field -> field.isContainerNode() && field.isEmpty());
+        return new ApplyForm(object, warnings(object));
+    }
+
+    private static List<String> warnings(ObjectNode object) {
+        List<String> warnings = new ArrayList<>();
+        JsonNode owner = object.path("metadata").path("ownerReferences").path(0);
+        if (!owner.isMissingNode()) {
+            warnings.add("belongs to " + owner.path("kind").asText() + " " + owner.path("name").asText()
+                    + "; if that was deleted, too, remove ownerReferences, or Kubernetes deletes the object again");
+        }
+        String apiVersion = object.path("apiVersion").asText();
+        if (BUILT_IN_PRERELEASE.matcher(apiVersion).matches()) {
+            warnings.add("is stored as " + apiVersion + "; if 'kubectl api-versions' lacks that, change apiVersion to one that it lists");
+        }
+        return warnings;
+    }
+
+    /// An object that is not attached to the parent, if that has none under the name.
+    private static ObjectNode child(JsonNode parent, String name) {
+        return parent.get(name) instanceof ObjectNode child ? child : NODES.objectNode();
+    }
+
+    private static void removeUnlessOwned(ObjectNode object, ObjectNode parent, FieldPath path, String name) {
+        if (!ManagedFields.isOwned(object, path.field(name))) {
+            parent.remove(name);
+        }
+    }
+
+    /// Another Service may have the assigned address and ports by now. Those that a client has chosen stay.
+    private static void releaseAddresses(ObjectNode service, ObjectNode spec) {
+        boolean isChosen = ManagedFields.isOwned(service, SPEC.field("clusterIP"))
+                || ManagedFields.isOwned(service, SPEC.field("clusterIPs"));
+        if (!isChosen && !spec.path("clusterIP").asText().equals("None")) {
+            spec.remove(List.of("clusterIP", "clusterIPs"));
+        }
+        removeUnlessOwned(service, spec, SPEC, "healthCheckNodePort");
+        for (JsonNode element : spec.path("ports")) {
+            if (element instanceof ObjectNode port && port.has("nodePort")) {
+                removeUnlessOwned(service, port, SPEC.field("ports").element("", port), "nodePort");
+            }
+        }
+    }
+
+    /// The API server rejects a selector that has the uid of another Job.
+    private static void removeGeneratedSelector(ObjectNode metadata, ObjectNode spec) {
+        if (!spec.path("manualSelector").asBoolean()) {
+            spec.remove("selector");
+            child(metadata, "labels").remove(JOB_UID_LABELS);
+            child(spec.path("template").path("metadata"), "labels").remove(JOB_UID_LABELS);
+        }
+    }
+
+    /// The stored version, v1beta1, has what all versions of a resource share once, in the spec.
+    private static void convertDefinition(ObjectNode definition, ObjectNode spec) {
+        if (!definition.path("apiVersion").asText().endsWith("/v1beta1")) {
+            return;
+        }
+        definition.put("apiVersion", "apiextensions.k8s.io/v1");
+        spec.remove("version");
+        move(spec, "validation", spec, "schema");
+        for (String shared : List.of("schema", "subresources", "additionalPrinterColumns", "selectableFields")) {
+            JsonNode value = spec.remove(shared);
+            for (JsonNode element : spec.path("versions")) {
+                if (value != null && element instanceof ObjectNode version) {
+                    version.set(shared, value);
+                }
+            }
+        }
+        for (JsonNode version : spec.path("versions")) {
+            for (JsonNode element : version.path("additionalPrinterColumns")) {
+                if (element instanceof ObjectNode column) {
+                    move(column, "JSONPath", column, "jsonPath");
+                }
+            }
+        }
+        ObjectNode conversion = child(spec, "conversion");
+        ObjectNode webhook = NODES.objectNode();
+        move(conversion, "webhookClientConfig", webhook, "clientConfig");
+        move(conversion, "conversionReviewVersions", webhook, "conversionReviewVersions");
+        if (!webhook.isEmpty()) {
+            conversion.set("webhook", webhook);
+        }
+    }
+
+    private static void move(ObjectNode from, String name, ObjectNode to, String newName) {
+        JsonNode value = from.remove(name);
+        if (value != null) {
+            to.set(newName, value);
+        }
+    }
+}

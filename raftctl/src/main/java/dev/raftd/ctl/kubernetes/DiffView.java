@@ -1,0 +1,78 @@
+package dev.raftd.ctl.kubernetes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import dev.raftd.api.ChangeAuthors.ChangeAuthor;
+import dev.raftd.ctl.kubernetes.ChangeDiff.FieldChange;
+import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.output.Printable;
+import dev.raftd.ctl.output.Style;
+import dev.raftd.ctl.view.AuthoredHistory;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Prints a [ChangeDiff]: a line for the write, and an indented one for each difference.
+public final class DiffView {
+    /// A string that cannot be mistaken for a value of another type, and needs no quotes.
+    private static final Pattern WORD = Pattern.compile("(?!(true|false|null)$)[A-Za-z/][!-~]*");
+    /// Of two longer strings, only the part that differs is shown.
+    private static final int LONG_CHARACTERS = 120;
+    private static final int CONTEXT_CHARACTERS = 30;
+
+    private DiffView() {}
+
+    public static void print(ChangeDiff diff, boolean showsKey, LineOutput out) {
+        ChangeAuthor author = diff.author();
+        out.line(Style.HEADING, Printable.line(diff.event() + (showsKey ? " " + Printable.word(diff.key()) : "") + "  revision "
+                + diff.revision() + (diff.manager() == null ? "" : "  manager " + diff.manager())
+                + (diff.subresource() == null ? "" : " (" + diff.subresource() + ")")
+                + (author == null ? "" : "  " + AuthoredHistory.timeAndClient(author))));
+        diff.differences().forEach(change -> out.line(Printable.line("  " + line(change))));
+        if (diff.error() != null) {
+            out.line(Style.BAD, Printable.line("  cannot compare: " + diff.error()));
+        } else if (diff.isTruncated()) {
+            out.line(Style.FAINT, "  … and more; compare the outputs of 'raftctl get KEY --rev N --decode yaml'");
+        } else if (diff.differences().isEmpty() && diff.event().equals("changed")) {
+            out.line(Style.FAINT, "  no field has changed");
+        }
+    }
+
+    private static String line(FieldChange change) {
+        String start = (change.path().isEmpty() ? "(value)" : change.path()) + (change.isOrder() ? " (order): " : ": ");
+        if (change.before() instanceof TextNode before && change.after() instanceof TextNode after
+                && Math.min(before.textValue().length(), after.textValue().length()) > LONG_CHARACTERS) {
+            return start + excerpts(before.textValue(), after.textValue());
+        }
+        return start + text(change.before(), change.isMasked()) + " → " + text(change.after(), change.isMasked());
+    }
+
+    private static String text(@Nullable JsonNode value, boolean isMasked) {
+        if (value == null) {
+            return "(none)";
+        }
+        return isMasked || (value.isTextual() && WORD.matcher(value.asText()).matches()) ? value.asText() : value.toString();
+    }
+
+    private static String excerpts(String before, String after) {
+        int shorter = Math.min(before.length(), after.length());
+        int head = 0;
+        while (head < shorter && before.charAt(head) == after.charAt(head)) {
+            head++;
+        }
+        int tail = 0;
+        while (head + tail < shorter && before.charAt(before.length() - 1 - tail) == after.charAt(after.length() - 1 - tail)) {
+            tail++;
+        }
+        return excerpt(before, head, tail) + " → " + excerpt(after, head, tail);
+    }
+
+    private static String excerpt(String text, int head, int tail) {
+        int from = wholeCharacter(text, Math.max(0, head - CONTEXT_CHARACTERS));
+        int to = wholeCharacter(text, text.length() - Math.max(0, tail - CONTEXT_CHARACTERS));
+        return (from > 0 ? "…" : "") + TextNode.valueOf(text.substring(from, to)) + (to < text.length() ? "…" : "");
+    }
+
+    private static int wholeCharacter(String text, int offset) {
+        return offset < text.length() && Character.isLowSurrogate(text.charAt(offset)) ? offset + 1 : offset;
+    }
+}
