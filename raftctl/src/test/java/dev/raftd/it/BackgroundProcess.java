@@ -9,13 +9,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// A program that runs in the background.
-final class BackgroundProcess implements AutoCloseable {
+public final class BackgroundProcess implements AutoCloseable {
     private final List<String> command;
     private final Path out;
     private final Path err;
     private final Process process;
 
-    BackgroundProcess(List<String> command) throws IOException {
+    public BackgroundProcess(List<String> command) throws IOException {
         this(command, Path.of(""), Map.of());
     }
 
@@ -33,11 +33,11 @@ final class BackgroundProcess implements AutoCloseable {
         process = builder.start();
     }
 
-    String out() throws IOException {
+    public String out() throws IOException {
         return Files.readString(out);
     }
 
-    String err() throws IOException {
+    public String err() throws IOException {
         return Files.readString(err);
     }
 

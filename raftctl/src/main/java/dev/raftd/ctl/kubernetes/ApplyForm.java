@@ -55,10 +55,6 @@ public record ApplyForm(ObjectNode object, List<String> warnings) {
             finalizers.removeIf(finalizer -> DELETION_FINALIZERS.contains(finalizer.asText()));
         }
         metadata.removeIf(field -> field.isContainerNode() && field.isEmpty());
-        return new ApplyForm(object, warnings(object));
-    }
-
-    private static List<String> warnings(ObjectNode object) {
         List<String> warnings = new ArrayList<>();
         JsonNode owner = object.path("metadata").path("ownerReferences").path(0);
         if (!owner.isMissingNode()) {
@@ -66,10 +62,13 @@ public record ApplyForm(ObjectNode object, List<String> warnings) {
                     + "; if that was deleted, too, remove ownerReferences, or Kubernetes deletes the object again");
         }
         String apiVersion = object.path("apiVersion").asText();
-        if (BUILT_IN_PRERELEASE.matcher(apiVersion).matches()) {
-            warnings.add("is stored as " + apiVersion + "; if 'kubectl api-versions' lacks that, change apiVersion to one that it lists");
+        if (Schemas.isSameAsV1(apiVersion, object.path("kind").asText())) {
+            object.put("apiVersion", apiVersion.substring(0, apiVersion.indexOf('/')) + "/v1");
+            warnings.add("is stored as " + apiVersion + ", and printed as v1; if 'kubectl api-versions' lacks v1, change apiVersion back");
+        } else if (BUILT_IN_PRERELEASE.matcher(apiVersion).matches()) {
+            warnings.add("is stored as " + apiVersion + "; if 'kubectl api-versions' lacks that, convert it to a version in that list");
         }
-        return warnings;
+        return new ApplyForm(object, warnings);
     }
 
     /// An object that is not attached to the parent, if that has none under the name.

@@ -110,7 +110,7 @@ public final class ObjectPrinter {
         } else if (value.isTextual()) {
             write(value.textValue());
         } else if (value.isNumber()) {
-            generator.writeNumber(value.asText());
+            generator.writeNumber(value.asText().replace('E', 'e'));
         } else if (value.isBoolean()) {
             generator.writeBoolean(value.booleanValue());
         } else {

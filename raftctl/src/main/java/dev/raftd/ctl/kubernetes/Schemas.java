@@ -21,9 +21,11 @@ import org.jspecify.annotations.Nullable;
 final class Schemas {
     /// The first word of a built-in group, and the version. The library names its classes after them.
     private static final Pattern API_VERSION = Pattern.compile("(?:([a-z]{1,40})(?:[a-z.]{0,40}\\.k8s\\.io)?/)?(v[a-z0-9]{1,20})");
-    /// Versions that the library lacks, and kinds in them, whose layout is that of v1.
+    /// Versions, or kinds in them, that have the fields of v1. Kubernetes still stores them in the first release that serves v1.
     private static final List<String> SAME_AS_V1 = List.of("flowcontrol.apiserver.k8s.io/v1beta3", "resource.k8s.io/v1beta2",
-            "networking.k8s.io/v1beta1 IPAddress", "networking.k8s.io/v1beta1 ServiceCIDR");
+            "networking.k8s.io/v1beta1 IPAddress", "networking.k8s.io/v1beta1 ServiceCIDR", "storage.k8s.io/v1beta1 VolumeAttributesClass",
+            "admissionregistration.k8s.io/v1beta1 ValidatingAdmissionPolicy",
+            "admissionregistration.k8s.io/v1beta1 ValidatingAdmissionPolicyBinding");
     /// By the full name of a message.
     private static final Map<String, List<String>> RULES = readRules();
 
@@ -34,9 +36,13 @@ final class Schemas {
 
     /// For a kind that the library does not know, a schema that has only the metadata.
     static Descriptor of(String apiVersion, String kind) {
-        FileDescriptor file = file(apiVersion, SAME_AS_V1.contains(apiVersion) || SAME_AS_V1.contains(apiVersion + " " + kind));
+        FileDescriptor file = file(apiVersion, isSameAsV1(apiVersion, kind));
         Descriptor known = file == null ? null : file.findMessageTypeByName(kind);
         return known != null ? known : Meta.getDescriptor().findMessageTypeByName("PartialObjectMetadata");
+    }
+
+    static boolean isSameAsV1(String apiVersion, String kind) {
+        return SAME_AS_V1.contains(apiVersion) || SAME_AS_V1.contains(apiVersion + " " + kind);
     }
 
     private static @Nullable FileDescriptor file(String apiVersion, boolean isSameAsV1) {

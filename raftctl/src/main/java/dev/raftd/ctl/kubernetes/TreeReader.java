@@ -14,6 +14,7 @@ import com.fasterxml.jackson.dataformat.cbor.CBORParser;
 import dev.raftd.api.Bytes;
 import dev.raftd.ctl.view.StoredObject;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
@@ -39,7 +40,7 @@ final class TreeReader {
                 throw new IOException("more data follows the value");
             }
             return value;
-        } catch (NumberFormatException | ArithmeticException e) {
+        } catch (NumberFormatException e) {
             throw new IOException("a number is out of range", e);
         }
     }
@@ -61,7 +62,7 @@ final class TreeReader {
             case VALUE_STRING -> NODES.textNode(parser.getText());
             case VALUE_EMBEDDED_OBJECT -> byteString(parser);
             case VALUE_NUMBER_INT -> NODES.numberNode(parser.getBigIntegerValue());
-            case VALUE_NUMBER_FLOAT -> new DecimalNode(parser.getDecimalValue());
+            case VALUE_NUMBER_FLOAT -> new DecimalNode(parser instanceof CBORParser ? shortest(parser.getDoubleValue()) : parser.getDecimalValue());
             case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(parser.getBooleanValue());
             case VALUE_NULL -> NODES.nullNode();
             case END_OBJECT, END_ARRAY, FIELD_NAME, NOT_AVAILABLE -> throw new IOException("a value is missing");
@@ -82,6 +83,12 @@ final class TreeReader {
             array.add(value(parser, token, depth + 1));
         }
         return array;
+    }
+
+    /// Like Go, which writes an exponent only from 22 digits on.
+    private static BigDecimal shortest(double value) {
+        BigDecimal decimal = BigDecimal.valueOf(value).stripTrailingZeros();
+        return decimal.scale() < 0 && Math.abs(value) < 1e21 ? decimal.setScale(0) : decimal;
     }
 
     /// Kubernetes writes its strings as byte strings, and marks real bytes with a tag.

@@ -9,17 +9,20 @@ public final class KubernetesValues {
     private KubernetesValues() {}
 
     public static Bytes protobuf(String apiVersion, String kind, String namespace, String name) {
-        ByteString type = field(1, apiVersion).concat(field(2, kind));
         ByteString metadata = field(1, name).concat(field(2, "")).concat(field(3, namespace));
-        ByteString object = field(1, metadata).concat(field(2, "the spec"));
+        return envelope(apiVersion, kind, field(1, metadata).concat(field(2, "the spec")));
+    }
+
+    public static Bytes envelope(String apiVersion, String kind, ByteString object) {
+        ByteString type = field(1, apiVersion).concat(field(2, kind));
         return Bytes.of(ByteString.copyFromUtf8("k8s\0").concat(field(1, type)).concat(field(2, object)).toByteArray());
     }
 
-    private static ByteString field(int number, String text) {
+    public static ByteString field(int number, String text) {
         return field(number, ByteString.copyFromUtf8(text));
     }
 
-    private static ByteString field(int number, ByteString content) {
+    public static ByteString field(int number, ByteString content) {
         return UnknownFieldSet.newBuilder().addField(number, UnknownFieldSet.Field.newBuilder().addLengthDelimited(content).build()).build()
                 .toByteString();
     }
