@@ -640,8 +640,8 @@ function _picocli_raftctl_get() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--from-key' '--print-value-only' '--prefix' '--keys-only' '--count' '--count-only' '--serializable' '--raw' '--describe' '--insecure-skip-tls-verify' '-h' '--help'"
-  local arg_opts="'--sort-by' '--order' '--consistency' '--limit' '--rev' '--revision' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local flag_opts="'--from-key' '--print-value-only' '--prefix' '--keys-only' '--count' '--count-only' '--serializable' '--raw' '--for-apply' '--describe' '--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--sort-by' '--order' '--consistency' '--limit' '--rev' '--revision' '--at' '--decode' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
@@ -661,6 +661,12 @@ function _picocli_raftctl_get() {
       return
       ;;
     '--rev'|'--revision')
+      return
+      ;;
+    '--at')
+      return
+      ;;
+    '--decode')
       return
       ;;
     '--cacert')
@@ -895,7 +901,7 @@ function _picocli_raftctl_watch() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--prefix' '--initial' '--prev' '--prev-kv' '--describe' '--insecure-skip-tls-verify' '-h' '--help'"
+  local flag_opts="'--prefix' '--initial' '--prev' '--prev-kv' '--describe' '--diff' '--show-secrets' '--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--end' '--from' '--rev' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
@@ -1198,7 +1204,7 @@ function _picocli_raftctl_history() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--serializable' '--describe' '--insecure-skip-tls-verify' '-h' '--help'"
+  local flag_opts="'--serializable' '--describe' '--diff' '--show-secrets' '--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values

@@ -34,7 +34,8 @@ final class AdvisedFlagsTest {
             "--reuse-values", "--set", "--replicas", "--peer-urls", "--config", "--control-plane", "--etcd-upgrade", "--patches",
             "--no-block", "--conformance", "--library", "--benchmarks", "--arm64", "--newest-jdk",
             "--now", "--read-only", "--nofile", "--pid", "--ulimit", "--client-cert-file", "--client-key-file", "--enable-grpc-gateway",
-            "--max-wals", "--max-snapshots", "--v2-deprecation", "--hex", "--flag", "--set-json");
+            "--max-wals", "--max-snapshots", "--v2-deprecation", "--hex", "--flag", "--set-json", "--show-managed-fields",
+            "--encryption-provider-config");
 
     @Test
     void everyNamedFlagOfAMemberWorksInBothCommands() throws IOException {

@@ -113,6 +113,9 @@ public record ApplyForm(ObjectNode object, List<String> warnings) {
         }
         definition.put("apiVersion", "apiextensions.k8s.io/v1");
         spec.remove("version");
+        if (!spec.path("preserveUnknownFields").asBoolean()) {
+            spec.remove("preserveUnknownFields");
+        }
         move(spec, "validation", spec, "schema");
         for (String shared : List.of("schema", "subresources", "additionalPrinterColumns", "selectableFields")) {
             JsonNode value = spec.remove(shared);

@@ -62,7 +62,8 @@ final class TreeReader {
             case VALUE_STRING -> NODES.textNode(parser.getText());
             case VALUE_EMBEDDED_OBJECT -> byteString(parser);
             case VALUE_NUMBER_INT -> NODES.numberNode(parser.getBigIntegerValue());
-            case VALUE_NUMBER_FLOAT -> new DecimalNode(parser instanceof CBORParser ? shortest(parser.getDoubleValue()) : parser.getDecimalValue());
+            case VALUE_NUMBER_FLOAT ->
+                new DecimalNode(parser instanceof CBORParser ? shortest(parser.getDoubleValue()) : parser.getDecimalValue());
             case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(parser.getBooleanValue());
             case VALUE_NULL -> NODES.nullNode();
             case END_OBJECT, END_ARRAY, FIELD_NAME, NOT_AVAILABLE -> throw new IOException("a value is missing");

@@ -174,7 +174,8 @@ final class PastKeysIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"get k --decode xml", "get k --for-apply", "get k --decode json --raw", "get k --at 2 --rev 2", "get k --at 0",
-            "get k --at soon", "get a b --at 2", "get a b --decode json", "get k --at 2 -w json", "history --diff", "history k --show-secrets",
+            "get k --at soon", "get a b --at 2", "get a b --decode json", "get k --at 2 -w json", "history --diff",
+            "history k --show-secrets",
             "watch k --diff -- true"})
     void refusesOptionsThatDoNotFit(String line) {
         assertThat(root().run(line.split(" ", -1))).extracting(Run::status, Run::out).containsExactly(ExitCode.USAGE, "");

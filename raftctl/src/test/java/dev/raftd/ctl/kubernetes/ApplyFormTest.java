@@ -15,7 +15,8 @@ class ApplyFormTest {
     }
 
     private static ApplyForm form(String apiVersion, String kind, String metadata, String spec) throws UndecodableException {
-        return ApplyForm.of(json("{'apiVersion': '" + apiVersion + "', 'kind': '" + kind + "', 'metadata': " + metadata + ", 'spec': " + spec + "}"));
+        return ApplyForm.of(
+                json("{'apiVersion': '" + apiVersion + "', 'kind': '" + kind + "', 'metadata': " + metadata + ", 'spec': " + spec + "}"));
     }
 
     @Test

@@ -32,7 +32,8 @@ class ChangeDiffTest {
     }
 
     private static String object(String spec, String... entries) {
-        return "{'apiVersion': 'a/v1', 'kind': 'A', 'metadata': {'managedFields': [" + String.join(",", entries) + "]}, 'spec': " + spec + "}";
+        return "{'apiVersion': 'a/v1', 'kind': 'A', 'metadata': {'managedFields': [" + String.join(",", entries) + "]}, 'spec': " + spec
+                + "}";
     }
 
     private static String entry(String manager, String operation, int second, String fields) {
@@ -45,7 +46,8 @@ class ChangeDiffTest {
     }
 
     private static String secret(String annotations, String data) {
-        return "{'apiVersion': 'v1', 'kind': 'Secret', 'metadata': {'labels': {'v': '" + data.length() + "'}" + annotations + "}" + data + "}";
+        return "{'apiVersion': 'v1', 'kind': 'Secret', 'metadata': {'labels': {'v': '" + data.length() + "'}" + annotations + "}" + data
+                + "}";
     }
 
     @Test
@@ -66,7 +68,8 @@ class ChangeDiffTest {
 
     @Test
     void comparesAnyJsonAndText() {
-        assertThat(lines("{'role': 'replica', 'lsn': 5, 'tags': {'a.b/c': null}, 'same': 1.0}", "{'role': 'primary', 'lsn': '5', 'x': {}, 'same': 1}"))
+        assertThat(lines("{'role': 'replica', 'lsn': 5, 'tags': {'a.b/c': null}, 'same': 1.0}",
+                "{'role': 'primary', 'lsn': '5', 'x': {}, 'same': 1}"))
                 .containsExactly("lsn: 5 → \"5\"", "role: replica → primary", "tags[\"a.b/c\"]: null → (none)", "x: (none) → {}");
         assertThat(lines("node1", "node2")).containsExactly("(value): node1 → node2");
         assertThat(lines(null, "{'ttl': 30}")).containsExactly("ttl: (none) → 30");
@@ -76,7 +79,8 @@ class ChangeDiffTest {
     @Test
     void matchesElementsByTheirNaturalKey() {
         assertThat(lines("{'c': [{'name': 'a', 'image': 'x'}, {'name': 'b'}]}", "{'c': [{'name': 'new'}, {'name': 'a', 'image': 'y'}]}"))
-                .containsExactly("c[name=a].image: x → y", "c[name=b]: {\"name\":\"b\"} → (none)", "c[name=new]: (none) → {\"name\":\"new\"}");
+                .containsExactly("c[name=a].image: x → y", "c[name=b]: {\"name\":\"b\"} → (none)",
+                        "c[name=new]: (none) → {\"name\":\"new\"}");
         assertThat(lines("[{'name': 'v', 'mountPath': '/a'}, {'name': 'v', 'mountPath': '/b'}]", "[{'name': 'w', 'mountPath': '/b'}]"))
                 .contains("[mountPath=/b].name: v → w");
         assertThat(lines("[{'type': 'A'}, {'type': 'B'}]", "[{'type': 'B'}, {'type': 'A'}]"))
@@ -157,7 +161,8 @@ class ChangeDiffTest {
                   metadata.annotations.copy: (none) → (masked)
                   metadata.labels.v: "26" → "42"
                 """);
-        assertThat(printed(out -> out.json(ChangeDiff.of(change, null, null, false)))).contains("\"isMasked\":true").doesNotContain("hidden");
+        assertThat(printed(out -> out.json(ChangeDiff.of(change, null, null, false)))).contains("\"isMasked\":true")
+                .doesNotContain("hidden");
         assertThat(text(change, true)).contains("data.a: hidden1 → hidden2");
     }
 

@@ -15,7 +15,8 @@ import org.yaml.snakeyaml.Yaml;
 
 class ObjectPrinterTest {
     private static final List<String> PIECES = List.of("a", "on", "y", "~", "null", "0755", "1e3", "12:30", "2027-01-01", " ", "\n", "\r",
-            "\t", ":", "#", "-", "'", "\"", "\\", "<<", "|", "\u001b", "\u007f", "\u0085", "\u009b", "\u00a0", "\u2028", "\u202e", "ü", "🚀",
+            "\t", ":", "#", "-", "'", "\"", "\\", "<<", "|", "\u001b", "\u007f", "\u0085", "\u009b", "\u00a0", "\u2028", "\u202e", "ü",
+            "🚀",
             "\udb40\udc01");
 
     @Test
