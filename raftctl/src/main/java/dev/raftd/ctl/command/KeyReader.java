@@ -94,7 +94,7 @@ final class KeyReader {
                     return;
                 }
                 if (position == visited) {
-                    progress.close();
+                    progress.clear();
                     visited++;
                     visitor.accept(keys.keysOnly()
                             ? new KeyValue(kv.key(), Bytes.EMPTY, kv.createRevision(), kv.modRevision(), kv.version(), kv.lease())

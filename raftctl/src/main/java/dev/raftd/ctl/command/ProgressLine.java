@@ -34,9 +34,12 @@ final class ProgressLine implements AutoCloseable {
         }
     }
 
-    /// Clears the line.
     @Override
     public void close() {
+        clear();
+    }
+
+    void clear() {
         if (hasDrawn) {
             write(CLEAR);
         }
