@@ -98,10 +98,14 @@ final class LeaderTimeout {
         Set<Long> followers = new HashSet<>(conf.voters());
         followers.addAll(conf.votersOutgoing());
         followers.remove(view.leader());
-        int electionTicks = timing.electionTicks();
-        int stepTicks = Math.max(1, electionTicks / RANKS_PER_TIMEOUT);
-        // one more tick, because the members tick at different moments, and each ignores requests until its own timeout has passed
-        rankedTicks = Math.min(electionTicks + 1 + rank(self, conf, followers) * stepTicks, 2 * electionTicks - 1);
+        rankedTicks = timeoutTicks(timing.electionTicks(), rank(self, conf, followers));
         raft.setRandomizedElectionTimeout(rankedTicks);
+    }
+
+    static int timeoutTicks(int electionTicks, int rank) {
+        // the members tick at different moments, so timeouts that are one tick apart can expire together
+        int stepTicks = Math.max(2, electionTicks / RANKS_PER_TIMEOUT);
+        // one more tick for the same reason: each member ignores requests until its own timeout has passed
+        return Math.min(electionTicks + 1 + rank * stepTicks, 2 * electionTicks - 1);
     }
 }

@@ -28,6 +28,15 @@ final class LeaderTimeoutTest {
         }
     }
 
+    /// A timeout of n ticks lasts between n - 1 and n, depending on when the last heartbeat arrives.
+    @Test
+    void theFirstTwoFollowersNeverTimeOutTogether() {
+        for (int ticks = 4; ticks <= 50; ticks++) {
+            assertThat(LeaderTimeout.timeoutTicks(ticks, 1) - 1).isGreaterThan(LeaderTimeout.timeoutTicks(ticks, 0));
+            assertThat(LeaderTimeout.timeoutTicks(ticks, 6)).isLessThan(2 * ticks);
+        }
+    }
+
     @Test
     void aMemberExpectsALeaderForTwoElectionTimeouts() {
         TestCluster cluster = TestCluster.of(3, 1);
