@@ -42,12 +42,11 @@ final class DecodedOutput {
     private void decode(KeyValue kv, Consumer<JsonNode> print) {
         String subject = "the value of " + Printable.quoted(kv.key()) + " ";
         try {
-            JsonNode value = StoredValue.read(kv);
             if (!isForApply) {
-                print.accept(value);
+                print.accept(StoredValue.read(kv));
                 return;
             }
-            ApplyForm form = ApplyForm.of(value);
+            ApplyForm form = ApplyForm.of(kv.value());
             print.accept(form.object());
             // with JSON output, programs expect only JSON errors on standard error
             if (!invocation.isJson()) {

@@ -5,9 +5,11 @@ import static dev.raftd.ctl.kubernetes.TreeReader.NODES;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.raftd.api.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// An object without its status and without what the cluster has assigned, so that `kubectl apply` can create it again.
 ///
@@ -25,8 +27,9 @@ public record ApplyForm(ObjectNode object, List<String> warnings) {
     private static final Pattern BUILT_IN_PRERELEASE = Pattern.compile("[a-z.]+\\.k8s\\.io/v\\d+(alpha|beta)\\d+");
     private static final FieldPath SPEC = FieldPath.ROOT.field("spec");
 
-    /// Changes the value.
-    public static ApplyForm of(JsonNode value) throws UndecodableException {
+    public static ApplyForm of(Bytes stored) throws UndecodableException {
+        TreeReader trees = new TreeReader();
+        JsonNode value = StoredValue.decode(stored, trees);
         if (!StoredValue.isObject(value) || !(value instanceof ObjectNode object)) {
             throw new UndecodableException("is not a Kubernetes object", "remove --for-apply");
         }
@@ -35,7 +38,8 @@ public record ApplyForm(ObjectNode object, List<String> warnings) {
         switch (StoredValue.groupKind(object)) {
             case "Service" -> releaseAddresses(object, spec);
             case "Pod" -> {
-                removeUnlessOwned(object, spec, SPEC, "nodeName");
+                removeIfAssigned(object, spec, SPEC, "nodeName");
+                // a new Pod must not have any
                 spec.remove("ephemeralContainers");
             }
             // with the uid of a deleted claim, the volume would be released, and perhaps deleted
@@ -56,6 +60,9 @@ public record ApplyForm(ObjectNode object, List<String> warnings) {
         }
         metadata.removeIf(field -> field.isContainerNode() && field.isEmpty());
         List<String> warnings = new ArrayList<>();
+        if (trees.hasUnknownFields()) {
+            warnings.add("has fields that this raftctl does not know; replace their numbers with names, or remove them");
+        }
         JsonNode owner = object.path("metadata").path("ownerReferences").path(0);
         if (!owner.isMissingNode()) {
             warnings.add("belongs to " + owner.path("kind").asText() + " " + owner.path("name").asText()
@@ -76,23 +83,22 @@ public record ApplyForm(ObjectNode object, List<String> warnings) {
         return parent.get(name) instanceof ObjectNode child ? child : NODES.objectNode();
     }
 
-    private static void removeUnlessOwned(ObjectNode object, ObjectNode parent, FieldPath path, String name) {
-        if (!ManagedFields.isOwned(object, path.field(name))) {
+    private static void removeIfAssigned(ObjectNode object, ObjectNode parent, FieldPath path, String name) {
+        if (ManagedFields.isAssigned(object, path.field(name))) {
             parent.remove(name);
         }
     }
 
     /// Another Service may have the assigned address and ports by now. Those that a client has chosen stay.
     private static void releaseAddresses(ObjectNode service, ObjectNode spec) {
-        boolean isChosen = ManagedFields.isOwned(service, SPEC.field("clusterIP"))
-                || ManagedFields.isOwned(service, SPEC.field("clusterIPs"));
-        if (!isChosen && !spec.path("clusterIP").asText().equals("None")) {
+        boolean isAssigned = Stream.of("clusterIP", "clusterIPs").allMatch(name -> ManagedFields.isAssigned(service, SPEC.field(name)));
+        if (isAssigned && !spec.path("clusterIP").asText().equals("None")) {
             spec.remove(List.of("clusterIP", "clusterIPs"));
         }
-        removeUnlessOwned(service, spec, SPEC, "healthCheckNodePort");
+        removeIfAssigned(service, spec, SPEC, "healthCheckNodePort");
         for (JsonNode element : spec.path("ports")) {
             if (element instanceof ObjectNode port && port.has("nodePort")) {
-                removeUnlessOwned(service, port, SPEC.field("ports").element("", port), "nodePort");
+                removeIfAssigned(service, port, SPEC.field("ports").element("", port), "nodePort");
             }
         }
     }

@@ -28,7 +28,7 @@ public record ChangeDiff(Bytes key, long revision, String event, List<FieldChang
     private static final JsonNode MASKED = NODES.textNode("(masked)");
     private static final Set<String> OPEN_FIELDS_OF_SECRET = Set.of("apiVersion", "kind", "type", "immutable");
     /// Text that may be a damaged object, and so a Secret.
-    private static final Pattern LIKE_AN_OBJECT = Pattern.compile("k8s|[\\s\uFEFF]*\\{");
+    private static final Pattern LIKE_AN_OBJECT = Pattern.compile("^k8s:enc:|^[\\s\uFEFF]*\\{|\"Secret\"|[\\p{Cntrl}&&\\S]");
 
     /// @param path    empty for the whole value
     /// @param before  null if the field was absent, like `after`
@@ -61,13 +61,14 @@ public record ChangeDiff(Bytes key, long revision, String event, List<FieldChang
                 author);
     }
 
-    /// Other text, such as the name of Patroni's leader, is compared as one string.
+    /// Other text, such as the name of Patroni's leader, is compared as one string. So is a lone number, because 1.10 may be a version.
     private static JsonNode decode(Bytes value, String subject) throws UndecodableException {
+        String text = value.asUtf8();
         try {
-            return StoredValue.decode(value);
+            JsonNode decoded = StoredValue.decode(value);
+            return decoded.isContainerNode() || text == null ? decoded : NODES.textNode(text);
         } catch (UndecodableException e) {
-            String text = value.asUtf8();
-            if (text == null || LIKE_AN_OBJECT.matcher(text).lookingAt()) {
+            if (text == null || LIKE_AN_OBJECT.matcher(text).find()) {
                 throw new UndecodableException(subject + e.reason(), e.next());
             }
             return NODES.textNode(text);

@@ -26,6 +26,7 @@ final class ManagedFields {
     /// These bound the work for a hostile value. Kubernetes merges the oldest updates once it has ten.
     private static final int ENTRIES_MAX = 100;
     private static final int DIFFERENCES_MAX = 32;
+    private static final int ELEMENTS_MAX = 5_000;
 
     private ManagedFields() {}
 
@@ -33,18 +34,25 @@ final class ManagedFields {
     ///
     /// @param writtenAt null if it is unknown
     static JsonNode explain(JsonNode before, JsonNode after, List<Difference> differences, @Nullable Instant writtenAt) {
-        List<JsonNode> renewed = entries(after).filter(entry -> isRenewed(earlier(before, entry), entry)).toList();
+        long generations = generation(after) - generation(before);
+        if (generations < 0) {
+            // a revert has brought older entries back
+            return MissingNode.getInstance();
+        }
+        List<JsonNode> renewed = entries(after).filter(entry -> isRenewed(before, entry)).toList();
         // a second write within a second leaves its entry as it was, and so does every further write to /scale, which records no time
-        List<JsonNode> candidates = renewed.isEmpty() ? entries(after).filter(entry -> mayBeFrom(entry, writtenAt)).toList() : renewed;
+        List<JsonNode> candidates = renewed.isEmpty()
+                ? entries(after).filter(entry -> entry.hasNonNull("time") ? isFrom(entry, writtenAt) : generations == 1).toList()
+                : renewed;
         List<JsonNode> explaining = candidates.stream().filter(entry -> before.isMissingNode()
                 || differences.stream().limit(DIFFERENCES_MAX).anyMatch(change -> explains(earlier(before, entry), entry, change)))
                 .toList();
         return explaining.size() == 1 ? explaining.getFirst() : MissingNode.getInstance();
     }
 
-    /// Whether a client has set the field, and not the server.
-    static boolean isOwned(JsonNode object, FieldPath path) {
-        return entries(object).anyMatch(entry -> owns(entry, path));
+    /// Whether the server is known to have set the field, and no client.
+    static boolean isAssigned(JsonNode object, FieldPath path) {
+        return entries(object).findAny().isPresent() && entries(object).noneMatch(entry -> owns(entry, path));
     }
 
     private static Stream<JsonNode> entries(JsonNode object) {
@@ -56,20 +64,23 @@ final class ManagedFields {
                 .allMatch(field -> each.path(field).equals(entry.path(field)))).findFirst().orElse(MissingNode.getInstance());
     }
 
-    private static boolean isRenewed(JsonNode earlier, JsonNode entry) {
-        // the times have a fixed format
-        return earlier.isMissingNode() || entry.path("time").asText().compareTo(earlier.path("time").asText()) > 0
-                || (entry.path("time").equals(earlier.path("time")) && hasMore(entry.path("fieldsV1"), earlier.path("fieldsV1")));
+    private static long generation(JsonNode object) {
+        return object.path("metadata").path("generation").asLong();
+    }
+
+    /// An entry that is older than another one was before the write has come back with a revert. The times have a fixed format.
+    private static boolean isRenewed(JsonNode before, JsonNode entry) {
+        JsonNode earlier = earlier(before, entry);
+        String time = entry.path("time").asText();
+        boolean isNewest = time.isEmpty() || entries(before).allMatch(each -> each.path("time").asText().compareTo(time) <= 0);
+        return isNewest && (!time.equals(earlier.path("time").asText()) || hasMore(entry.path("fieldsV1"), earlier.path("fieldsV1")));
     }
 
     private static boolean hasMore(JsonNode fields, JsonNode than) {
         return fields.propertyStream().anyMatch(field -> !than.has(field.getKey()) || hasMore(field.getValue(), than.get(field.getKey())));
     }
 
-    private static boolean mayBeFrom(JsonNode entry, @Nullable Instant writtenAt) {
-        if (!entry.hasNonNull("time")) {
-            return entry.path("subresource").asText().equals("scale");
-        }
+    private static boolean isFrom(JsonNode entry, @Nullable Instant writtenAt) {
         try {
             return writtenAt != null
                     && Duration.between(Instant.parse(entry.get("time").asText()), writtenAt).abs().compareTo(SAME_TIME) < 0;
@@ -91,8 +102,9 @@ final class ManagedFields {
         for (PathStep step : path.steps()) {
             fields = switch (step) {
                 case Property(String name) -> fields.path("f:" + name);
-                case ListElement element -> fields.propertyStream().filter(field -> names(field.getKey(), element.value())).findFirst()
-                        .map(Map.Entry::getValue).orElse(MissingNode.getInstance());
+                case ListElement element ->
+                    fields.propertyStream().limit(ELEMENTS_MAX).filter(field -> names(field.getKey(), element.value())).findFirst()
+                            .map(Map.Entry::getValue).orElse(MissingNode.getInstance());
             };
             // a leaf is owned as a whole, such as a container's args
             if (fields.isEmpty()) {

@@ -74,6 +74,7 @@ final class ProtobufDecoder {
             int number = WireFormat.getTagFieldNumber(tag);
             FieldDescriptor field = type == null ? null : type.findFieldByNumber(number);
             if (field == null) {
+                trees.foundUnknownField();
                 addUnknown(object, Integer.toString(number), unknown(in, tag, depth));
             } else if (field.getLiteType().getWireType() == WireFormat.getTagWireType(tag)) {
                 add(object, field, ofFields.get(field.getIndex()), known(in, tag, field, depth));

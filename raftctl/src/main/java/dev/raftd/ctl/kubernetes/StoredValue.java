@@ -21,13 +21,16 @@ public final class StoredValue {
     }
 
     static JsonNode decode(Bytes value) throws UndecodableException {
+        return decode(value, new TreeReader());
+    }
+
+    static JsonNode decode(Bytes value, TreeReader trees) throws UndecodableException {
         StoredObject.Encrypted encrypted = StoredObject.Encrypted.of(value);
         if (encrypted != null) {
             throw new UndecodableException("is " + encrypted.summary(),
                     "only an API server with that key in its --encryption-provider-config can read it");
         }
         boolean isProtobuf = value.startsWith(StoredObject.PROTOBUF_MAGIC);
-        TreeReader trees = new TreeReader();
         try {
             return isProtobuf ? new ProtobufDecoder(trees).object(value) : trees.read(value);
         } catch (IOException e) {

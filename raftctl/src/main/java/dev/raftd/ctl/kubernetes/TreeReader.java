@@ -18,23 +18,28 @@ import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/// Reads the JSON and CBOR in one stored value, and limits the size of its whole tree.
+/// Reads the JSON and CBOR in one stored value, and keeps account of its whole tree.
 final class TreeReader {
     static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-    /// An object of the largest size that Kubernetes stores, 1.5 MiB, cannot have as many.
-    static final int NODES_MAX = 1_000_000;
+    /// One for every four bytes of the largest object that Kubernetes stores. Two such trees fit into a heap of 256 MiB.
+    static final int NODES_MAX = 400_000;
     static final int DEPTH_MAX = 256;
     /// The tag "expected conversion to base64" of RFC 8949.
     private static final int BASE64_TAG = 22;
     /// The value is in memory already, so its strings need no limit.
     private static final StreamReadConstraints CONSTRAINTS = StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build();
+    private static final JsonFactory JSON = new JsonFactory().setStreamReadConstraints(CONSTRAINTS);
+    private static final JsonFactory CBOR = new CBORFactory().setStreamReadConstraints(CONSTRAINTS);
 
     private int nodes;
+    private boolean hasUnknownFields;
+    /// CBOR can refer to an earlier string again and again. Without that, the strings are at most a third longer than the value.
+    private long charactersLeft;
 
     /// @throws IOException if the bytes are not exactly one value
     JsonNode read(Bytes bytes) throws IOException, UndecodableException {
-        JsonFactory factory = bytes.startsWith(StoredObject.CBOR_MAGIC) ? new CBORFactory() : new JsonFactory();
-        try (JsonParser parser = factory.setStreamReadConstraints(CONSTRAINTS).createParser(bytes.array())) {
+        charactersLeft = 2L * bytes.size();
+        try (JsonParser parser = (bytes.startsWith(StoredObject.CBOR_MAGIC) ? CBOR : JSON).createParser(bytes.array())) {
             JsonNode value = value(parser, next(parser), 0);
             if (parser.nextToken() != null) {
                 throw new IOException("more data follows the value");
@@ -43,6 +48,14 @@ final class TreeReader {
         } catch (NumberFormatException e) {
             throw new IOException("a number is out of range", e);
         }
+    }
+
+    void foundUnknownField() {
+        hasUnknownFields = true;
+    }
+
+    boolean hasUnknownFields() {
+        return hasUnknownFields;
     }
 
     void countNode() throws UndecodableException {
@@ -59,8 +72,8 @@ final class TreeReader {
         return switch (token) {
             case START_OBJECT -> object(parser, depth);
             case START_ARRAY -> array(parser, depth);
-            case VALUE_STRING -> NODES.textNode(parser.getText());
-            case VALUE_EMBEDDED_OBJECT -> byteString(parser);
+            case VALUE_STRING -> NODES.textNode(counted(parser.getText()));
+            case VALUE_EMBEDDED_OBJECT -> NODES.textNode(counted(byteString(parser)));
             case VALUE_NUMBER_INT -> NODES.numberNode(parser.getBigIntegerValue());
             case VALUE_NUMBER_FLOAT ->
                 new DecimalNode(parser instanceof CBORParser ? shortest(parser.getDoubleValue()) : parser.getDecimalValue());
@@ -73,7 +86,7 @@ final class TreeReader {
     private ObjectNode object(JsonParser parser, int depth) throws IOException, UndecodableException {
         ObjectNode object = NODES.objectNode();
         while (next(parser) == JsonToken.FIELD_NAME) {
-            object.set(parser.currentName(), value(parser, next(parser), depth + 1));
+            object.set(counted(parser.currentName()), value(parser, next(parser), depth + 1));
         }
         return object;
     }
@@ -93,10 +106,18 @@ final class TreeReader {
     }
 
     /// Kubernetes writes its strings as byte strings, and marks real bytes with a tag.
-    private static JsonNode byteString(JsonParser parser) throws IOException {
-        boolean isBinary = parser instanceof CBORParser cbor && cbor.getCurrentTag() == BASE64_TAG;
+    private static String byteString(JsonParser parser) throws IOException {
+        boolean isBinary = parser instanceof CBORParser cbor && cbor.getCurrentTags().contains(BASE64_TAG);
         byte[] bytes = parser.getBinaryValue();
-        return NODES.textNode(isBinary ? Base64.getEncoder().encodeToString(bytes) : new String(bytes, StandardCharsets.UTF_8));
+        return isBinary ? Base64.getEncoder().encodeToString(bytes) : new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    private String counted(String text) throws IOException {
+        charactersLeft -= text.length();
+        if (charactersLeft < 0) {
+            throw new IOException("Kubernetes does not use references to strings");
+        }
+        return text;
     }
 
     private static JsonToken next(JsonParser parser) throws IOException {

@@ -7,16 +7,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.raftd.api.Bytes;
+import dev.raftd.ctl.view.KubernetesValues;
 import org.junit.jupiter.api.Test;
 
 class ApplyFormTest {
+    private static final String MANAGED = "{'managedFields': [{'fieldsV1': {'f:metadata': {}}}]}";
+
     private static ApplyForm sample(String name) throws UndecodableException {
-        return ApplyForm.of(StoredValue.decode(stored(name)));
+        return ApplyForm.of(stored(name));
     }
 
     private static ApplyForm form(String apiVersion, String kind, String metadata, String spec) throws UndecodableException {
-        return ApplyForm.of(
-                json("{'apiVersion': '" + apiVersion + "', 'kind': '" + kind + "', 'metadata': " + metadata + ", 'spec': " + spec + "}"));
+        return ApplyForm.of(Bytes.utf8(
+                json("{'apiVersion': '" + apiVersion + "', 'kind': '" + kind + "', 'metadata': " + metadata + ", 'spec': " + spec + "}")
+                        .toString()));
     }
 
     @Test
@@ -44,8 +49,20 @@ class ApplyFormTest {
                  'k:{\\'port\\':1}': {'.': {}, 'f:nodePort': {}}, 'k:{\\'port\\':2}': {'.': {}}}}}}]}""";
         String spec = "{'clusterIP': '10.96.0.10', 'ports': [{'port': 1, 'nodePort': 30001}, {'port': 2%s}]}";
         assertThat(form("v1", "Service", owned, spec.replace("%s", ", 'nodePort': 30002")).object().get("spec"))
-                .isEqualTo(json(spec.replace("%s", "")));
-        assertThat(form("v1", "Service", "{}", "{'clusterIP': 'None'}").object().at("/spec/clusterIP").asText()).isEqualTo("None");
+                .hasToString(json(spec.replace("%s", "")).toString());
+        assertThat(form("v1", "Service", MANAGED, "{'clusterIP': 'None'}").object().at("/spec/clusterIP").asText()).isEqualTo("None");
+    }
+
+    @Test
+    void withoutManagedFieldsAServiceKeepsItsAddressAndPorts() throws Exception {
+        String spec = "{'clusterIP': '10.96.0.10', 'ports': [{'port': 1, 'nodePort': 30001}]}";
+        assertThat(form("v1", "Service", "{}", spec).object().get("spec").toString()).isEqualTo(json(spec).toString());
+    }
+
+    @Test
+    void warnsOfUnknownFields() throws Exception {
+        assertThat(ApplyForm.of(KubernetesValues.protobuf("example.com/v1", "Thing", "web", "a")).warnings()).singleElement().asString()
+                .startsWith("has fields that this raftctl does not know");
     }
 
     @Test
@@ -62,8 +79,8 @@ class ApplyFormTest {
 
     @Test
     void aPodIsScheduledAgainButACustomKindOfThatNameIsLeftAlone() throws Exception {
-        assertThat(form("v1", "Pod", "{}", "{'nodeName': 'n', 'ephemeralContainers': [{}]}").object().get("spec")).isEmpty();
-        assertThat(form("example.com/v1", "Pod", "{}", "{'nodeName': 'n'}").object().get("spec")).hasSize(1);
+        assertThat(form("v1", "Pod", MANAGED, "{'nodeName': 'n', 'ephemeralContainers': [{}]}").object().get("spec")).isEmpty();
+        assertThat(form("example.com/v1", "Pod", MANAGED, "{'nodeName': 'n'}").object().get("spec")).hasSize(1);
     }
 
     @Test
@@ -88,6 +105,6 @@ class ApplyFormTest {
 
     @Test
     void refusesOtherJson() {
-        assertThatThrownBy(() -> ApplyForm.of(json("{'ttl': 30}"))).hasMessage("is not a Kubernetes object");
+        assertThatThrownBy(() -> ApplyForm.of(Bytes.utf8("{}"))).hasMessage("is not a Kubernetes object");
     }
 }

@@ -71,7 +71,8 @@ class ChangeDiffTest {
         assertThat(lines("{'role': 'replica', 'lsn': 5, 'tags': {'a.b/c': null}, 'same': 1.0}",
                 "{'role': 'primary', 'lsn': '5', 'x': {}, 'same': 1}"))
                 .containsExactly("lsn: 5 → \"5\"", "role: replica → primary", "tags[\"a.b/c\"]: null → (none)", "x: (none) → {}");
-        assertThat(lines("node1", "node2")).containsExactly("(value): node1 → node2");
+        assertThat(lines("k8s-node1", "k8s-node2")).containsExactly("(value): k8s-node1 → k8s-node2");
+        assertThat(lines("1.1", "1.10")).containsExactly("(value): \"1.1\" → \"1.10\"");
         assertThat(lines(null, "{'ttl': 30}")).containsExactly("ttl: (none) → 30");
         assertThat(lines("{'a': 1, 'b': 2}", "{'b': 2, 'a': 1}")).containsExactly("no field has changed");
     }
@@ -135,6 +136,23 @@ class ChangeDiffTest {
     }
 
     @Test
+    void namesNoManagerWhoseOlderEntryHasComeBack() {
+        assertThat(ChangeDiff.of(new KeyChange(KEY, stored("Deployment"), 9, 3, null, stored("Deployment-scaled")), null, null, false)
+                .manager()).isNull();
+        assertThat(manager(object("{'replicas': 5}", entry("edit", "Update", 9, REPLICAS)),
+                object("{'replicas': 2}", entry("helm", "Update", 5, REPLICAS)))).isNull();
+    }
+
+    @Test
+    void anEntryWithoutATimeExplainsOnlyANewGeneration() {
+        String scale = "{'manager': 'kubectl', 'subresource': 'scale', 'fieldsV1': " + REPLICAS + "}";
+        String before = object("{'replicas': 2}", scale).replace("'managedFields'", "'generation': 1, 'managedFields'");
+        String after = before.replace("'replicas': 2", "'replicas': 5");
+        assertThat(manager(before, after)).isNull();
+        assertThat(manager(before, after.replace("'generation': 1", "'generation': 2"))).isEqualTo("kubectl");
+    }
+
+    @Test
     void anUnchangedEntryExplainsOnlyAWriteOfItsOwnSecond() {
         String helm = entry("helm", "Update", 5, REPLICAS);
         KeyChange change = change(object("{'replicas': 2}", helm), object("{'replicas': 5}", helm));
@@ -172,6 +190,7 @@ class ChangeDiffTest {
         for (String other : List.of("text", "[]", "{}", "{'data': {'a': 'hidden2'}}", secret.substring(0, secret.length() - 1))) {
             assertThat(text(change(secret, other), false) + text(change(other, secret), false)).doesNotContain("hidden");
         }
+        assertThat(text(change(null, "\0\0\0\0" + secret.substring(4)), false)).contains("cannot compare").doesNotContain("hidden");
         Bytes truncated = Bytes.of(Arrays.copyOf(stored("Secret").array(), 300));
         assertThat(text(new KeyChange(KEY, stored("Secret"), 9, 2, null, truncated), false))
                 .isEqualTo("changed  revision 9\n  cannot compare: the previous value is damaged protobuf\n");
