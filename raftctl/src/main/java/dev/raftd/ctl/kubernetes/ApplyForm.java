@@ -46,8 +46,6 @@ public record ApplyForm(ObjectNode object, List<String> warnings) {
             case "PersistentVolume" -> child(spec, "claimRef").remove(List.of("uid", "resourceVersion"));
             case "Job.batch" -> removeGeneratedSelector(metadata, spec);
             case "CustomResourceDefinition.apiextensions.k8s.io" -> convertDefinition(object, spec);
-            // the API server stores this kind in a version that it no longer serves, with the same fields
-            case "APIService.apiregistration.k8s.io" -> object.put("apiVersion", "apiregistration.k8s.io/v1");
             default -> {
                 // only the metadata has assigned fields
             }

@@ -44,14 +44,14 @@ final class JsonDiff {
     }
 
     private void compare(FieldPath path, JsonNode before, JsonNode after) {
-        if (found.size() > DIFFERENCES_MAX || before.equals(SAME_VALUE, after)) {
+        if (found.size() > DIFFERENCES_MAX) {
             return;
         }
         if (canDescend(before, after, before.isObject(), after.isObject())) {
             compareFields(path, before, after);
         } else if (canDescend(before, after, before.isArray(), after.isArray())) {
             compareLists(path, before, after);
-        } else {
+        } else if (!before.equals(SAME_VALUE, after)) {
             found.add(new Difference(path, before, after, false));
         }
     }

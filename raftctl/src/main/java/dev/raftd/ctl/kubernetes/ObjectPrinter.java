@@ -2,6 +2,7 @@ package dev.raftd.ctl.kubernetes;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
@@ -33,9 +34,10 @@ public final class ObjectPrinter {
         DefaultIndenter indenter = new DefaultIndenter("    ", "\n");
         Separators separators = Separators.createDefaultInstance().withObjectFieldValueSpacing(Separators.Spacing.AFTER)
                 .withObjectEmptySeparator("").withArrayEmptySeparator("");
+        JsonFactory factory = JsonFactory.builder().disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE).build();
         UnaryOperator<String> escape = line -> Printable.json(line).replace("<", "\\u003c").replace(">", "\\u003e").replace("&", "\\u0026");
         try {
-            return new ObjectPrinter(new JsonFactory().createGenerator(new EscapingWriter(out, escape))
+            return new ObjectPrinter(factory.createGenerator(new EscapingWriter(out, escape))
                     .setPrettyPrinter(new DefaultPrettyPrinter(separators).withObjectIndenter(indenter).withArrayIndenter(indenter)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
