@@ -2,6 +2,7 @@ package dev.raftd.ctl.command;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.CountResponse;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.GetResponse;
 import dev.raftd.ctl.client.KvOperation.GetKeys;
 import dev.raftd.ctl.client.KvOperation.KeyDetail;
@@ -111,8 +112,7 @@ final class GetCommand implements Callable<Integer> {
                 at != null);
         long keysMax = limit == 0 ? Long.MAX_VALUE : limit;
         if (decode != null) {
-            DecodedOutput output = new DecodedOutput(invocation, decode.equals("yaml"), forApply);
-            return prefix ? output.list(reader, keysMax) : output.one(reader.key().kv());
+            return getDecoded(reader, keysMax);
         }
         return prefix ? getPrefix(reader, keysMax) : getKey(reader.key());
     }
@@ -177,6 +177,17 @@ final class GetCommand implements Callable<Integer> {
         if (decode != null && (raw || count || keysOnly || describe.isForced())) {
             throw CommandException.usage("usage", "only one of these is allowed: --decode, --raw, --count, --keys-only, --describe",
                     "see 'raftctl get --help'");
+        }
+    }
+
+    private int getDecoded(KeyReader reader, long keysMax) throws CommandException, RequestException {
+        DecodedOutput output = new DecodedOutput(invocation, "yaml".equals(decode), forApply);
+        try {
+            return prefix ? output.list(reader, keysMax) : output.one(reader.key().kv());
+        } catch (RequestException e) {
+            throw revision != 0 && e.is(ErrorCode.REVISION_COMPACTED)
+                    ? e.reworded(e.problem().detail(), "use --at instead of --rev to read the archive")
+                    : e;
         }
     }
 

@@ -56,7 +56,7 @@ final class HistoryCommand implements Callable<Integer> {
         if (history.changes().isEmpty()) {
             throw new CommandException(ExitCode.NOT_FOUND, ErrorCode.KEY_NOT_FOUND.toString(),
                     "key " + Printable.quoted(key) + " never existed, or all its changes have been compacted",
-                    ErrorCode.KEY_NOT_FOUND.next());
+                    diff.isOn() ? "check the key, or read it from the archive with 'get --at'" : ErrorCode.KEY_NOT_FOUND.next());
         }
         AuthoredHistory authored = AuthoredHistory.of(history, authors(key));
         return diff.isOn()

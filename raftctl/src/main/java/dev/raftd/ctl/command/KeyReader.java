@@ -45,7 +45,7 @@ final class KeyReader {
             if (first.isEmpty() || !first.getFirst().key().equals(key)) {
                 throw new CommandException(ExitCode.NOT_FOUND, ErrorCode.KEY_NOT_FOUND.toString(),
                         "key " + Printable.quoted(key) + " did not exist at revision " + keys.revision(),
-                        "choose another moment, or list the keys of this one with --prefix --keys-only");
+                        "choose a moment between its creation and its deletion, or look for the key with --prefix --keys-only");
             }
             return new GetResponse(0, keys.revision(), first.getFirst());
         }

@@ -164,7 +164,8 @@ final class WatchCommand implements Callable<Integer> {
         RangeResponse keys = cluster.range(KeySelection.of(key()), prefix ? Long.MAX_VALUE : 1);
         for (KeyValue kv : keys.kvs()) {
             if (prefix || kv.key().equals(key())) {
-                show(new KeyChange(kv.key(), kv.value(), kv.modRevision(), kv.version(),
+                // a diff would take version 1 for a new key
+                show(new KeyChange(kv.key(), kv.value(), kv.modRevision(), diff.isOn() ? 0 : kv.version(),
                         kv.lease() == 0 ? null : Long.toHexString(kv.lease()),
                         null));
             }

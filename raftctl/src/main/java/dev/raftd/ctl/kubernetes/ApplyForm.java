@@ -66,6 +66,10 @@ public record ApplyForm(ObjectNode object, List<String> warnings) {
             warnings.add("belongs to " + owner.path("kind").asText() + " " + owner.path("name").asText()
                     + "; if that was deleted, too, remove ownerReferences, or Kubernetes deletes the object again");
         }
+        if (StoredValue.groupKind(object).equals("PersistentVolumeClaim") && spec.has("volumeName")) {
+            warnings.add("stays Pending while its volume is Released; free that with: kubectl patch pv VOLUME -p "
+                    + "'{\"spec\":{\"claimRef\":{\"uid\":null}}}'");
+        }
         String apiVersion = object.path("apiVersion").asText();
         if (Schemas.isSameAsV1(apiVersion, object.path("kind").asText())) {
             object.put("apiVersion", apiVersion.substring(0, apiVersion.indexOf('/')) + "/v1");

@@ -8,7 +8,10 @@ import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.Style;
 import dev.raftd.ctl.view.AuthoredHistory;
+import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Prints a [ChangeDiff]: a line for the write, and an indented one for each difference.
@@ -18,6 +21,9 @@ public final class DiffView {
     /// Of two longer strings, only the part that differs is shown.
     private static final int LONG_CHARACTERS = 120;
     private static final int CONTEXT_CHARACTERS = 30;
+    /// Strings with this many lines are compared line by line. A line break at the end makes one more.
+    private static final int LINES_MIN = 3;
+    private static final int LINES_MAX = 100_000;
 
     private DiffView() {}
 
@@ -27,7 +33,7 @@ public final class DiffView {
                 + diff.revision() + (diff.manager() == null ? "" : "  manager " + diff.manager())
                 + (diff.subresource() == null ? "" : " (" + diff.subresource() + ")")
                 + (author == null ? "" : "  " + AuthoredHistory.timeAndClient(author))));
-        diff.differences().forEach(change -> out.line(Printable.line("  " + line(change))));
+        diff.differences().forEach(change -> print(change, out));
         if (diff.error() != null) {
             out.line(Style.BAD, Printable.line("  cannot compare: " + diff.error()));
         } else if (diff.isTruncated()) {
@@ -37,13 +43,37 @@ public final class DiffView {
         }
     }
 
-    private static String line(FieldChange change) {
-        String start = (change.path().isEmpty() ? "(value)" : change.path()) + (change.isOrder() ? " (order): " : ": ");
-        if (change.before() instanceof TextNode before && change.after() instanceof TextNode after
-                && Math.min(before.textValue().length(), after.textValue().length()) > LONG_CHARACTERS) {
-            return start + excerpts(before.textValue(), after.textValue());
+    private static void print(FieldChange change, LineOutput out) {
+        String start = "  " + (change.path().isEmpty() ? "(value)" : change.path()) + (change.isOrder() ? " (order):" : ":");
+        List<JsonNode> before = lines(change.before());
+        List<JsonNode> after = lines(change.after());
+        if (before.size() < LINES_MIN || after.size() < LINES_MIN) {
+            out.line(Printable.line(start + " " + arrow(change.before(), change.after(), change.isMasked())));
+            return;
         }
-        return start + text(change.before(), change.isMasked()) + " → " + text(change.after(), change.isMasked());
+        out.line(Printable.line(start));
+        Alignment.pair(before, after, (i, j) -> {
+            JsonNode earlier = i == Alignment.NONE ? null : before.get(i);
+            JsonNode later = j == Alignment.NONE ? null : after.get(j);
+            if (!Objects.equals(earlier, later)) {
+                out.line(Printable.line("    line " + ((later == null ? i : j) + 1) + ": " + arrow(earlier, later, false)));
+            }
+        });
+    }
+
+    /// Empty unless the value is a string. The last of very many lines contains the rest.
+    private static List<JsonNode> lines(@Nullable JsonNode value) {
+        return value instanceof TextNode text
+                ? Stream.of(text.textValue().split("\n", LINES_MAX)).<JsonNode>map(TextNode::valueOf).toList()
+                : List.of();
+    }
+
+    private static String arrow(@Nullable JsonNode before, @Nullable JsonNode after, boolean isMasked) {
+        if (before instanceof TextNode earlier && after instanceof TextNode later
+                && Math.min(earlier.textValue().length(), later.textValue().length()) > LONG_CHARACTERS) {
+            return excerpts(earlier.textValue(), later.textValue());
+        }
+        return text(before, isMasked) + " → " + text(after, isMasked);
     }
 
     private static String text(@Nullable JsonNode value, boolean isMasked) {

@@ -116,17 +116,9 @@ final class JsonDiff {
         return keys;
     }
 
-    /// Skips the common end, so that one insertion or removal does not show all later elements as changed.
     private void compareByPosition(FieldPath path, JsonNode before, JsonNode after) {
-        int beforeEnd = before.size();
-        int afterEnd = after.size();
-        while (beforeEnd > 0 && afterEnd > 0 && before.get(beforeEnd - 1).equals(SAME_VALUE, after.get(afterEnd - 1))) {
-            beforeEnd--;
-            afterEnd--;
-        }
-        for (int i = 0; i < Math.max(beforeEnd, afterEnd); i++) {
-            compareElements(path, Integer.toString(i), i < beforeEnd ? before.get(i) : ABSENT, i < afterEnd ? after.get(i) : ABSENT);
-        }
+        Alignment.pair(before.valueStream().toList(), after.valueStream().toList(),
+                (i, j) -> compareElements(path, Integer.toString(j == Alignment.NONE ? i : j), before.path(i), after.path(j)));
     }
 
     /// A new or removed element is one difference.

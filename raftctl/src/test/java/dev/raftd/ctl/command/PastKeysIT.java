@@ -94,7 +94,8 @@ final class PastKeysIT {
 
     @Test
     void bringsADeletedObjectBackFromTheArchive() {
-        assertThat(root().run("get", "old/secret", "--rev", oldRevision).err()).startsWith("raftctl: revision_compacted: ");
+        assertThat(root().run("get", "old/secret", "--rev", oldRevision, "--decode", "yaml").err())
+                .startsWith("raftctl: revision_compacted: ").contains("use --at");
         Run run = root().run("get", "old/secret", "--at", oldTime.toString(), "--decode", "yaml", "--for-apply");
         assertThat(run.err()).startsWith("--at is ").contains("revision " + oldRevision);
         assertThat(succeeded(run)).isEqualTo("""
@@ -169,6 +170,16 @@ final class PastKeysIT {
                 Dist.command("raftctl", "-e", member.clientUrl, "--user", "root:secret", "watch", "diff", "--diff", "--from", first))) {
             RealCluster.await("the last change", () -> watch.out().contains("cannot compare"), watch::err);
             assertThat(watch.out()).startsWith("created diff  revision " + first).contains(expected);
+        }
+    }
+
+    @Test
+    void aWatchDoesNotCallAnExistingKeyCreated() throws Exception {
+        String revision = putSample("initial", "Lease");
+        try (BackgroundProcess watch = new BackgroundProcess(
+                Dist.command("raftctl", "-e", member.clientUrl, "--user", "root:secret", "watch", "initial", "--diff", "--initial"))) {
+            RealCluster.await("the key", () -> watch.out().endsWith("\n"), watch::err);
+            assertThat(watch.out()).isEqualTo("exists initial  revision " + revision + "\n");
         }
     }
 

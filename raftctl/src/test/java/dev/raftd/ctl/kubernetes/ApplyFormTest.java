@@ -78,6 +78,13 @@ class ApplyFormTest {
     }
 
     @Test
+    void aClaimKeepsItsVolumeAndSaysHowToFreeIt() throws Exception {
+        ApplyForm form = form("v1", "PersistentVolumeClaim", "{}", "{'volumeName': 'pv1'}");
+        assertThat(form.object().at("/spec/volumeName").asText()).isEqualTo("pv1");
+        assertThat(form.warnings()).singleElement().asString().contains("kubectl patch pv ");
+    }
+
+    @Test
     void aPodIsScheduledAgainButACustomKindOfThatNameIsLeftAlone() throws Exception {
         assertThat(form("v1", "Pod", MANAGED, "{'nodeName': 'n', 'ephemeralContainers': [{}]}").object().get("spec")).isEmpty();
         assertThat(form("example.com/v1", "Pod", MANAGED, "{'nodeName': 'n'}").object().get("spec")).hasSize(1);

@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyChange;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class ChangeDiffTest {
@@ -91,6 +93,28 @@ class ChangeDiffTest {
     @Test
     void anInsertionDoesNotShiftAListWithoutKeys() {
         assertThat(lines("{'args': ['a', 'c', 'd']}", "{'args': ['a', 'b', 'c', 'd']}")).containsExactly("args[1]: (none) → b");
+    }
+
+    @Test
+    void comparesAFileLineByLine() {
+        assertThat(lines("{'f': 'a\\ngone\\nb {\\n}\\nc\\nx\\n'}", "{'f': 'a\\nb {\\n}\\nd {\\n}\\nc\\ny\\n'}")).containsExactly("f:",
+                "line 2: gone → (none)", "line 4: (none) → \"d {\"", "line 5: (none) → \"}\"", "line 7: x → y");
+    }
+
+    @Test
+    void anAlignmentVisitsEveryElementOnceAndInOrder() {
+        Random random = new Random(1);
+        for (int round = 0; round < 2_000; round++) {
+            List<Integer> before = random.ints(random.nextInt(8), 0, 4).boxed().toList();
+            List<Integer> after = random.ints(random.nextInt(8), 0, 4).boxed().toList();
+            List<Integer> earlier = new ArrayList<>();
+            List<Integer> later = new ArrayList<>();
+            Alignment.pair(before, after, (i, j) -> {
+                earlier.addAll(i == Alignment.NONE ? List.of() : List.of(before.get(i)));
+                later.addAll(j == Alignment.NONE ? List.of() : List.of(after.get(j)));
+            });
+            assertThat(List.of(earlier, later)).containsExactly(before, after);
+        }
     }
 
     @Test
