@@ -104,14 +104,14 @@ class StoredValueTest {
         assertRefused(latin1(CBOR + "\u00a1Z\u007f\u00ff\u00ff\u00ff"), "is damaged CBOR");
         assertRefused(latin1("k8s\0\n\u00ff\u00ff\u00ff\u00ff\7"), "is damaged protobuf");
         assertRefused(envelope("v1", "Pod", field(2, "\u0012\0".repeat(1_000_000))), "has more than 400000 fields and elements");
-        String references = "\u00d9\1\0\u009fY\u0040\0" + "s".repeat(0x4000) + "\u00d8\u0019\0".repeat(300_000) + "\u00ff";
+        String references = "\u00d9\1\0\u009fY@\0" + "s".repeat(0x4000) + "\u00d8\u0019\0".repeat(300_000) + "\u00ff";
         assertRefused(latin1(CBOR + references), "is damaged CBOR");
     }
 
     @Test
     void theLargestAndDeepestRealValuesPass() throws Exception {
         assertThat(StoredValue.decode(latin1("[" + "100,".repeat(3 << 17) + "0]")).size()).isEqualTo((3 << 17) + 1);
-        assertThat(StoredValue.decode(latin1(CBOR + "\u00d6Y\u0030\0" + "b".repeat(0x3000))).asText()).isEqualTo("YmJi".repeat(0x1000));
+        assertThat(StoredValue.decode(latin1(CBOR + "\u00d6Y0\0" + "b".repeat(0x3000))).asText()).isEqualTo("YmJi".repeat(0x1000));
         assertThat(StoredValue.decode(latin1("[".repeat(256) + "]".repeat(256))).isArray()).isTrue();
     }
 
