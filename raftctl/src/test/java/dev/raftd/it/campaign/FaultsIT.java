@@ -193,6 +193,19 @@ final class FaultsIT extends SingleFaults {
 
     /// Shows that the simulated power cut does lose unsynced data. Otherwise the test above would prove nothing.
     @Test
+    void powerCutDoesNotFillAFreedVolumeAgain() throws Exception {
+        assumeTrue(capabilities.noPowerCut() == null, "power cut: " + capabilities.noPowerCut());
+        try (Volume volume = new Ext4Volume(workspace, "freed", 16 << 20)) {
+            volume.fill();
+            Machine.run("sync", "--file-system", volume.dir().toString());
+            volume.free();
+            volume.losePower(false);
+            volume.restore();
+            assertThat(volume.dir().resolve(Volume.BALLAST)).doesNotExist();
+        }
+    }
+
+    @Test
     void powerCutLosesWritesOfADiskThatIgnoresSyncs() throws Exception {
         assumeTrue(capabilities.noPowerCut() == null, "power cut: " + capabilities.noPowerCut());
         try (Network loopback = new Proxies();

@@ -42,8 +42,12 @@ interface Volume extends AutoCloseable {
         }
     }
 
+    /// Syncs the deletion, because a power cut would otherwise bring the file back.
     default void free() throws IOException {
         Files.deleteIfExists(dir().resolve(BALLAST));
+        try (FileChannel directory = FileChannel.open(dir())) {
+            directory.force(true);
+        }
     }
 
     /// Deletes the file system. No process may use it.
