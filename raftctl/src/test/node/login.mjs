@@ -46,6 +46,7 @@ function reason(page, text) {
 }
 
 async function showsTheCluster(page) {
+    await page.locator('body:not(.locked)').waitFor().catch(async () => assert.fail(await page.locator('#login-reason').textContent()));
     await page.locator('#summary').filter({hasText: '2 of 2 members connected'}).waitFor();
     await page.locator('#raft-tab').click();
     await page.locator('#members .card:is(.leader, .follower)').nth(1).waitFor();
