@@ -193,19 +193,6 @@ final class FaultsIT extends SingleFaults {
 
     /// Shows that the simulated power cut does lose unsynced data. Otherwise the test above would prove nothing.
     @Test
-    void powerCutDoesNotFillAFreedVolumeAgain() throws Exception {
-        assumeTrue(capabilities.noPowerCut() == null, "power cut: " + capabilities.noPowerCut());
-        try (Volume volume = new Ext4Volume(workspace, "freed", 16 << 20)) {
-            volume.fill();
-            Machine.run("sync", "--file-system", volume.dir().toString());
-            volume.free();
-            volume.losePower(false);
-            volume.restore();
-            assertThat(volume.dir().resolve(Volume.BALLAST)).doesNotExist();
-        }
-    }
-
-    @Test
     void powerCutLosesWritesOfADiskThatIgnoresSyncs() throws Exception {
         assumeTrue(capabilities.noPowerCut() == null, "power cut: " + capabilities.noPowerCut());
         try (Network loopback = new Proxies();
@@ -226,6 +213,32 @@ final class FaultsIT extends SingleFaults {
             single.awaitServing(host, name + "-after");
             assertThat(host.member.get(Paths.KV + "/" + name + "-before").statusCode()).isEqualTo(200);
             assertThat(host.member.get(Paths.KV + "/" + name + "-unsynced").statusCode()).isEqualTo(404);
+        }
+    }
+
+    @Test
+    void fullDiskCanEndAfterItsHostWasRemoved() throws Exception {
+        try (Network loopback = new Proxies();
+                CampaignCluster single = new CampaignCluster(capabilities.environment(workspace, loopback,
+                        capabilities.volumes(DISK_BYTES), logs("removed")), 1, OPTIONS)) {
+            Host host = single.hosts().getFirst();
+            Fault.ActiveFault fullDisk = begin(MemberFaults.FULL_DISK, host);
+            single.remove(host);
+            end(fullDisk);
+            assertThat(host.volume.dir()).doesNotExist();
+        }
+    }
+
+    @Test
+    void powerCutDoesNotFillAFreedVolumeAgain() throws Exception {
+        assumeTrue(capabilities.noPowerCut() == null, "power cut: " + capabilities.noPowerCut());
+        try (Volume volume = new Ext4Volume(workspace, "freed", 16 << 20)) {
+            volume.fill();
+            Machine.run("sync", "--file-system", volume.dir().toString());
+            volume.free();
+            volume.losePower(false);
+            volume.restore();
+            assertThat(volume.dir().resolve(Volume.BALLAST)).doesNotExist();
         }
     }
 

@@ -42,11 +42,12 @@ interface Volume extends AutoCloseable {
         }
     }
 
-    /// Syncs the deletion, because a power cut would otherwise bring the file back.
+    /// Syncs the deletion, because a power cut would otherwise bring the file back. Does nothing to a closed volume.
     default void free() throws IOException {
-        Files.deleteIfExists(dir().resolve(BALLAST));
-        try (FileChannel directory = FileChannel.open(dir())) {
-            directory.force(true);
+        if (Files.deleteIfExists(dir().resolve(BALLAST))) {
+            try (FileChannel directory = FileChannel.open(dir())) {
+                directory.force(true);
+            }
         }
     }
 
