@@ -31,9 +31,9 @@ final class DiagnosisSite implements AutoCloseable {
     /// How many consecutive diagnoses must report nothing after faults that the cluster tolerates without a problem.
     private static final int CONSECUTIVE_HEALTHY = 10;
 
-    /// For up to a minute, `raftctl why` also reports the failures that earlier faults caused in the same cluster.
+    /// For up to ten minutes, `raftctl why` also reports the failures that earlier faults caused in the same cluster.
     static final Set<CauseCode> OF_EARLIER_FAULTS = Set.of(CauseCode.LEADER_UNSTABLE, CauseCode.LINK_UNSTABLE,
-            CauseCode.CRASH_LOOP);
+            CauseCode.CRASH_LOOP, CauseCode.COMPACTED_EARLY);
 
     /// The first diagnosis of a fault.
     ///

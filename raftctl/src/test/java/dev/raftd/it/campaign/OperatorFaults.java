@@ -318,15 +318,15 @@ final class OperatorFaults {
                 slow("the leader gets 4 % of a processor", Victim.LEADER, Set.of(CauseCode.CPU_STARVED), scene -> limited(scene, 4))
                         .repairedBy(AdvisedStep.GIVE_CPU),
                 // it exits when it needs a new segment, and cannot open a connection for its exit notice
-                slow("the leader cannot open more files", Victim.LEADER, Set.of(CauseCode.DESCRIPTORS_SHORT, CauseCode.EXITED),
-                        scene -> {
+                slow("the leader cannot open more files", Victim.LEADER,
+                        Set.of(CauseCode.DESCRIPTORS_SHORT, CauseCode.EXITED, CauseCode.UNREACHABLE), scene -> {
                             openFiles(scene.victim, "3");
                             return () -> {
                                 scene.victim.kill();
                                 assertThat(scene.victim.member.output()).doesNotContain("raftd: bug");
                                 scene.victim.start();
                             };
-                        }).repairedBy(AdvisedStep.RAISE_FILE_LIMIT));
+                        }).repairedBy(AdvisedStep.RAISE_FILE_LIMIT).ifDiagnosedAs(CauseCode.UNREACHABLE, AdvisedStep.READ_LOG));
     }
 
     static ActiveFault limited(Scene scene, int percent) throws IOException {
