@@ -264,7 +264,6 @@ const checks = {
         killed = lead;
         await request(`@kill ${lead}`);
         await event(page, new RegExp(`Member ${lead} is not reachable`));
-        await event(page, /There is no leader/);
         await event(page, /Member \d requested pre-votes for term/);
         await event(page, /Member \d requested votes for term/);
         await summary(page, /Member \d is the leader in term \d+ · 2 of 3 members connected/);
@@ -347,6 +346,20 @@ const checks = {
         await page.goto(`${url}/#raft`);
         await event(page, /This browser is too slow: 7 updates of member 1 skipped/);
         await page.locator('#members .card[data-key="1"] [data-key="skipped updates"] dd').filter({hasText: /^[1-9]/}).waitFor({state: 'attached'});
+        await context.close();
+    },
+
+    // A real election can end before the page learns that the leader is gone.
+    'reports that there is no leader': async () => {
+        const lead = await leader();
+        const url = urls.get(follower(lead));
+        const body = `${await firstFrame(url)}\n\nevent: lost\ndata: {"member":${lead},"answered":false}\n\n`;
+        const context = await browser.newContext({viewport: WIDE});
+        await context.route(`${url}/v1/live?cluster=true`, route => route.fulfill({contentType: 'text/event-stream', body}));
+        const page = await context.newPage();
+        await page.goto(`${url}/#raft`);
+        await event(page, new RegExp(`Member ${lead} is not reachable`));
+        await event(page, /There is no leader/);
         await context.close();
     },
 
