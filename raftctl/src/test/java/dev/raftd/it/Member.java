@@ -119,7 +119,8 @@ public final class Member implements AutoCloseable {
         return isRunning() && newOutput().contains(" ready: ");
     }
 
-    private String newOutput() throws IOException {
+    /// What the process has printed since its last start.
+    public String newOutput() throws IOException {
         try (InputStream in = Files.newInputStream(log)) {
             in.skipNBytes(earlierOutput);
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);

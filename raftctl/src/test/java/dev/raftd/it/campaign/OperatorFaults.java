@@ -323,7 +323,7 @@ final class OperatorFaults {
                             openFiles(scene.victim, "3");
                             return () -> {
                                 scene.victim.kill();
-                                assertThat(scene.victim.member.output()).doesNotContain("raftd: bug");
+                                assertThat(scene.victim.member.newOutput()).doesNotContain("raftd: bug");
                                 scene.victim.start();
                             };
                         }).repairedBy(AdvisedStep.RAISE_FILE_LIMIT).ifDiagnosedAs(CauseCode.UNREACHABLE, AdvisedStep.READ_LOG));

@@ -77,9 +77,9 @@ final class StartFaults {
                     };
                 }).repairedBy(AdvisedStep.REPAIR_FILE_SYSTEM),
                 // a process without free memory may exit before it can notify the others
-                slow("a follower has a heap of 24 MiB", Victim.FOLLOWER,
+                slow("a follower has a heap of 14 MiB", Victim.FOLLOWER,
                         Set.of(CauseCode.MEMORY_SHORT, CauseCode.EXITED, CauseCode.UNREACHABLE),
-                        scene -> started(scene, command -> command, Map.of("RAFTD_JAVA_OPTS", "-Xms16m -Xmx24m")))
+                        scene -> started(scene, command -> command, Map.of("RAFTD_JAVA_OPTS", "-Xms8m -Xmx14m")))
                         .repairedBy(AdvisedStep.ENLARGE_HEAP).ifDiagnosedAs(CauseCode.UNREACHABLE, AdvisedStep.READ_LOG),
                 lengthy("the store reaches the quota of a follower", Victim.CLUSTER, Set.of(CauseCode.STORE_FULL), StartFaults::storeFull)
                         .repairedBy(AdvisedStep.RAISE_QUOTA),
