@@ -193,8 +193,9 @@ public final class LossClaims {
             // the data has no mark where the lost start branched off, so only the writes of this process count
             return hasWritten || verdicts.isDisputedBy(witness) ? Writes.SOME : Writes.NONE;
         }
-        // a restored store begins with a snapshot that has data, but it has no client URL before its first leader
-        boolean hasOwnData = log.firstIndex() == 1 || store.members().values().stream().anyMatch(member -> member.clientUrls() != null);
+        // a restored store begins with a snapshot that has data, but before its first leader it has applied no entry and has no client URL
+        boolean hasOwnData = log.firstIndex() == 1 || store.appliedIndex() >= log.firstIndex()
+                || store.members().values().stream().anyMatch(member -> member.clientUrls() != null);
         if (hasWritten || (hasOwnData && !store.isUnused())) {
             return Writes.SOME;
         }
