@@ -2,6 +2,7 @@ package dev.raftd.server.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.condition.Effects;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.recovery.ClusterRecovery;
 import dev.raftd.server.recovery.Survivor;
@@ -62,6 +63,7 @@ final class RestoredLossClaimsTest {
         grantLease();
 
         assertThat(mustStop()).isFalse();
+        assertThat(cluster.replica(MEMBER).conditions().has(Effects.SECOND_CLUSTER)).isTrue();
     }
 
     @Test
@@ -76,5 +78,6 @@ final class RestoredLossClaimsTest {
         cluster.leader();
 
         assertThat(mustStop()).as("after the replay").isFalse();
+        assertThat(cluster.replica(MEMBER).conditions().has(Effects.SECOND_CLUSTER)).isTrue();
     }
 }
