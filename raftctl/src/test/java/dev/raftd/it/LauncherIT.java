@@ -66,6 +66,23 @@ final class LauncherIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {40, 72})
+    void aStartWithTooFewDescriptorsNamesTheLimit(int limit) throws Exception {
+        Dist.Result start = Dist.run("", List.of("prlimit", "--nofile=" + limit, Dist.HOME + "/bin/raftd", "start", "--id", "1",
+                "--data-dir", dir.resolve("data").toString()));
+
+        assertThat(start.err()).startsWith("raftd: descriptors_short: the limit of " + limit + " open files").contains("ulimit -n");
+        assertThat(start.status()).isEqualTo(69);
+        assertThat(dir.resolve("data")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-Sn 40", "-n 80"})
+    void aLowSoftLimitOrASufficientHardOneIsAccepted(String limit) throws Exception {
+        assertThat(shell("ulimit " + limit + "; \"$0/bin/raftd\" start --help").out()).contains("--data-dir");
+    }
+
     @Test
     void devKeepsItsDataInTmpdir() throws Exception {
         Path temporary = Files.createDirectory(dir.resolve("my tmp"));

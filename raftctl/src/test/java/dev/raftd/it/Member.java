@@ -119,8 +119,7 @@ public final class Member implements AutoCloseable {
         return isRunning() && newOutput().contains(" ready: ");
     }
 
-    /// What the process has printed since its last start.
-    public String newOutput() throws IOException {
+    private String newOutput() throws IOException {
         try (InputStream in = Files.newInputStream(log)) {
             in.skipNBytes(earlierOutput);
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);

@@ -134,6 +134,10 @@ final class DiagnosisSite implements AutoCloseable {
             }
         }
         awaitHealthy(scene.cluster());
+        for (Host host : scene.cluster().hosts()) {
+            assertThat(host.member.output().lines().filter(line -> line.contains("raftd: bug")))
+                    .as("%s: the output of member %d", fault.name(), host.id).isEmpty();
+        }
     }
 
     /// Records whether the first diagnosis is right. If it is not, waits until a later one is.

@@ -1,7 +1,5 @@
 package dev.raftd.it.campaign;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.raftd.it.campaign.Fault.ActiveFault;
 import dev.raftd.it.campaign.Namespaces.Rule;
 import dev.raftd.why.CauseCode;
@@ -323,7 +321,6 @@ final class OperatorFaults {
                             openFiles(scene.victim, "3");
                             return () -> {
                                 scene.victim.kill();
-                                assertThat(scene.victim.member.newOutput()).doesNotContain("raftd: bug");
                                 scene.victim.start();
                             };
                         }).repairedBy(AdvisedStep.RAISE_FILE_LIMIT).ifDiagnosedAs(CauseCode.UNREACHABLE, AdvisedStep.READ_LOG));
