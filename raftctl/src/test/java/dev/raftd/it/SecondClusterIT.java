@@ -125,6 +125,8 @@ final class SecondClusterIT {
         majority.forEach(member -> machines.write(member, "new" + member.id));
         leftover.start();
         machines.awaitWhy(List.of(removed), "second_cluster");
+        // why also shows the alarms of the peers; only its own tells that the member has stored the dispute
+        machines.await("its own alarm", () -> removed.get(Paths.STATUS).body().contains("second_cluster"));
         removed.kill();
         removed.start();
         majority.forEach(member -> machines.write(member, "later" + member.id));
