@@ -11,6 +11,7 @@ import dev.raftd.server.kv.Write;
 import dev.raftd.server.replica.CommandResult;
 import dev.raftd.server.reply.Result;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.function.BooleanSupplier;
 
 /// Injects faults around the leader of a healthy cluster. Link faults must leave it in office; a dead or silent one must be replaced in
@@ -170,8 +171,20 @@ final class FailoverCheck {
         long timeoutTicks = world.parameters.electionTicks();
         List<VoteRefusal> earlier = followers.stream().flatMap(follower -> follower.turns().refusals().stream()).toList();
         runFor((timeoutTicks + 2) * tickNanos, this::isDecided);
+        if (isSplitByAMissedHeartbeat()) {
+            // the next timeouts are random, so only the recovery after the faults has a bound
+            return;
+        }
         boolean isRefused = followers.stream().anyMatch(candidate -> isDeniedAQuorum(candidate, earlier));
         requireLeaderWithin(LeaderFault.SILENCE, startNanos, (isRefused ? 2 * timeoutTicks : timeoutTicks) + 2);
+    }
+
+    /// The timeout of a follower that has missed the leader's last heartbeat can end together with that of the follower before it.
+    private boolean isSplitByAMissedHeartbeat() {
+        LongSummaryStatistics heardNanos = followers.stream().filter(follower -> follower.turns().status().vote() == follower.id()
+                && follower.turns().status().term() > term && !follower.isLeader())
+                .mapToLong(candidate -> world.rules.leaderHeardNanos(candidate.id())).summaryStatistics();
+        return heardNanos.getCount() > 1 && heardNanos.getMax() - heardNanos.getMin() > tickNanos / 2;
     }
 
     private boolean isDeniedAQuorum(SimProcess candidate, List<VoteRefusal> earlier) {

@@ -43,6 +43,11 @@ class FailoverCheckTest {
     }
 
     @Test
+    void theVoteMaySplitIfTheSecondFollowerMissedTheLastHeartbeat() {
+        assertThat(Simulation.run(805489232828L, SimOptions.DEFAULT).violation()).isNull();
+    }
+
+    @Test
     void aRefusalThatLeavesAQuorumExcusesNoDelay() {
         World five = settledWorlds(5).findFirst().orElseThrow();
         SimProcess silent = five.leader();
