@@ -103,6 +103,9 @@ public final class LifeCycleSimulation {
 
     private void loseVolume(RepairMachine machine) {
         machine.replaceVolume(new SimDisk());
+        if (!repairs) {
+            world.allowStartUnlessAnnounced(machine.id);
+        }
         if (world.copy != null && machine.listed == 1) {
             // after a switch, the fence must stop the import even if no member can call
             world.separate(machine);

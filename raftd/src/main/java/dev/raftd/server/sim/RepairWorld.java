@@ -143,6 +143,14 @@ final class RepairWorld {
         hashes.clear();
     }
 
+    /// A start finds out from a member's announcement that it has run. Until a peer has applied that, the id starts once more, and the
+    /// peers reject its handshake.
+    void allowStartUnlessAnnounced(long id) {
+        if (running().stream().map(peer -> peer.turns.store().members().get(id)).allMatch(m -> m != null && m.clientUrls() == null)) {
+            startedIds.remove(id);
+        }
+    }
+
     /// Whether every machine is a voter that knows all others.
     boolean isWhole() {
         List<RepairMember> running = running();

@@ -30,4 +30,9 @@ class LifeCycleSimulationTest {
     void aRepairedMemberThatHasMovedSurvivesACrashWhileItForcesANewCluster(long seed) {
         assertThat(LifeCycleSimulation.run(seed).violation()).isNull();
     }
+
+    @Test
+    void aMemberThatLosesItsVolumeBeforeItsAnnouncementIsRefused() {
+        assertThat(LifeCycleSimulation.run(806330813568L).violation()).isNull();
+    }
 }
