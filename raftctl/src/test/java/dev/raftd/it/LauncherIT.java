@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The programs start the same way whatever the user's environment holds for other programs.
@@ -67,9 +68,9 @@ final class LauncherIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {40, 72})
-    void aStartWithTooFewDescriptorsNamesTheLimit(int limit) throws Exception {
-        Dist.Result start = Dist.run("", List.of("prlimit", "--nofile=" + limit, Dist.HOME + "/bin/raftd", "start", "--id", "1",
+    @CsvSource({"start, 40", "start, 79", "etcd, 40"})
+    void aStartWithTooFewDescriptorsNamesTheLimit(String command, int limit) throws Exception {
+        Dist.Result start = Dist.run("", List.of("prlimit", "--nofile=" + limit, Dist.HOME + "/bin/raftd", command,
                 "--data-dir", dir.resolve("data").toString()));
 
         assertThat(start.err()).startsWith("raftd: descriptors_short: the limit of " + limit + " open files").contains("ulimit -n");
