@@ -50,12 +50,10 @@ final class Authorization implements Interceptor {
 
     /// The request was not sent.
     static final class UnprovenException extends IOException {
-        static final String REASON = "not asked, because this URL has not proven to be a member, and so gets no password; "
-                + "if you trust it, name it in --endpoints";
         private static final long serialVersionUID = 1L;
 
         UnprovenException() {
-            super(REASON);
+            super(MemberVerifier.NOT_ASKED);
         }
     }
 

@@ -217,7 +217,7 @@ public final class MemberConnections implements AutoCloseable {
             boolean isAnswer = response.isSuccessful() || request.answer() == Cluster.HealthBody.class;
             return isAnswer ? answer(response, request.answer()) : refusal(endpoint, response, request.safety());
         } catch (Authorization.UnprovenException e) {
-            return new Attempt.NotSent<>(Authorization.UnprovenException.REASON, Attempt.Fault.UNPROVEN);
+            return new Attempt.NotSent<>(MemberVerifier.NOT_ASKED, Attempt.Fault.UNPROVEN);
         } catch (IOException e) {
             if (tracker.cancelled || Thread.currentThread().isInterrupted()) {
                 return new Attempt.Cancelled<>(tracker.sent, tracker.connected);
@@ -302,7 +302,7 @@ public final class MemberConnections implements AutoCloseable {
             return security.isDowngrade(endpoint)
                     ? new Attempt.TlsFailed<>("the password was not sent, because this URL does not use TLS",
                             "let the member advertise an https URL, or add this URL to -e")
-                    : new Attempt.NotSent<>(Authorization.UnprovenException.REASON, Attempt.Fault.UNPROVEN);
+                    : new Attempt.NotSent<>(MemberVerifier.NOT_ASKED, Attempt.Fault.UNPROVEN);
         }
         try {
             byte[] body = readBody(response);

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A proof counts only for its own connection, because another program can take over an address at any time.
 public final class MemberVerifier {
+    /// The reason of a request that was held back.
+    public static final String NOT_ASKED = "not asked, because this URL has not proven to be a member, and so gets no password; "
+            + "if you trust it, name it in --endpoints";
     /// A client learns of other members only from these paths, so their responses also bring the key.
     private static final Set<String> MEMBER_LISTS = Set.of(Paths.WHY, Paths.MEMBERS, Paths.STATUS);
 

@@ -50,7 +50,7 @@ final class CellText {
     static String unreachable(MemberRow row) {
         long seconds = row.unreachableSeconds();
         String duration = seconds == MemberRow.UNKNOWN_SECONDS ? "" : " for " + Numbers.duration(seconds);
-        return "unreachable" + duration + ": " + Printable.line(row.reason());
+        return (row.isUnasked() ? "" : "unreachable" + duration + ": ") + Printable.line(row.reason());
     }
 
     /// Unusual states of a peer.

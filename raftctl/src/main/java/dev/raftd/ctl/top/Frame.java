@@ -4,6 +4,7 @@ import dev.raftd.api.Alarm;
 import dev.raftd.api.StateName;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.ctl.client.MemberNames;
+import dev.raftd.ctl.client.MemberVerifier;
 import dev.raftd.why.ReportedLeader;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -45,6 +46,10 @@ record Frame(List<MemberRow> rows, Map<TopView, UsagePanel> usage, MemberNames n
 
         static MemberRow unreachable(long id, long unreachableSeconds, String reason) {
             return new MemberRow(id, null, null, unreachableSeconds, reason);
+        }
+
+        boolean isUnasked() {
+            return reason.equals(MemberVerifier.NOT_ASKED);
         }
 
         boolean isLeader() {

@@ -128,7 +128,9 @@ final class Painter {
     private List<AttributedString> problems(Frame frame) {
         List<AttributedString> problems = new ArrayList<>();
         Optional<ReportedLeader> reported = frame.reportedLeader();
-        if (reported.isPresent()) {
+        if (frame.leader().isEmpty() && frame.rows().stream().anyMatch(MemberRow::isUnasked)) {
+            problems.add(style.text(Tone.BAD, " some members were not asked; name them in --endpoints"));
+        } else if (reported.isPresent()) {
             problems.add(style.text(Tone.BAD, " " + frame.names().apply(reported.get().sentence()) + "; see 'raftctl why'"));
         } else if (frame.leader().isEmpty()) {
             problems.add(style.text(Tone.BAD, " no leader known: " + noLeader(frame) + "; see 'raftctl why'"));

@@ -3,6 +3,7 @@ package dev.raftd.ctl.top;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.StatusResponse.PeerStatus;
+import dev.raftd.ctl.client.MemberVerifier;
 import dev.raftd.ctl.client.UsageSamples;
 import dev.raftd.ctl.top.Frame.MemberRow;
 import dev.raftd.ctl.top.ViewState.Mode;
@@ -36,6 +37,13 @@ class PainterTest {
 
     private static String text(List<AttributedString> lines) {
         return lines.stream().map(line -> line.toString().stripTrailing()).collect(Collectors.joining("\n", "", "\n"));
+    }
+
+    @Test
+    void aLeaderThatWasNotAskedIsNotBlamed() {
+        Frame frame = new Frame(List.of(MemberRow.unreachable(1, 4, MemberVerifier.NOT_ASKED), SampleFrames.usual().rows().get(1)));
+        assertThat(text(paint(frame, ViewState.START, 80, 24, PLAIN))).contains("not asked; name them in --endpoints")
+                .doesNotContain("unreachable", "not answer");
     }
 
     static Stream<Arguments> screens() {
