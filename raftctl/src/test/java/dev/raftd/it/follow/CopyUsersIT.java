@@ -114,6 +114,7 @@ final class CopyUsersIT extends CopySiteFixture {
         etcd.put("a", "1");
         copy.awaitFollow("the report", status -> String.valueOf(status.problem()).startsWith(etcd.url() + " needs a login; "));
         assertThat(copy.follow().revision()).isEqualTo(open);
+        copy.await("the verdict", () -> Files.exists(copy.dataDir().resolve("wal/lacks-users")));
         assertRefusesItsOldKeys(copy);
         copy.kill();
         copy.start(CopySite.follow(etcd));
@@ -125,6 +126,27 @@ final class CopyUsersIT extends CopySiteFixture {
         awaitLogin(copy, "root", "secret");
         copy.logIn("root", "secret");
         copy.assertBecomesVerifiedCopyOf(etcd);
+    }
+
+    @Test
+    void aCopyWithoutALoginStaysClosedAfterTheLossOfItsSourceUntilItsAdviceIsFollowed() throws Exception {
+        StoreProcess etcd = site.etcd();
+        StoreProcess copy = site.copyOf(etcd);
+        copy.awaitRevision(etcd.put("open", "1"));
+        enableAuth(etcd);
+        Path verdict = copy.dataDir().resolve("wal/lacks-users");
+        copy.await("the verdict", () -> Files.exists(verdict) && Files.size(verdict) > 0);
+        etcd.kill();
+        copy.kill();
+        copy.start(CopySite.follow(etcd));
+        assertRefusesItsOldKeys(copy);
+        assertThat(copy.follow().problem()).contains("refuses all clients", "delete " + verdict);
+
+        Files.delete(verdict);
+        copy.kill();
+        copy.start(CopySite.follow(etcd));
+        assertThat(copy.member().post(Paths.FOLLOW_PROMOTE, "").statusCode()).isEqualTo(200);
+        assertThat(copy.get("open")).isEqualTo("1");
     }
 
     @Test
@@ -181,7 +203,7 @@ final class CopyUsersIT extends CopySiteFixture {
 
     private static void assertRefusesItsOldKeys(StoreProcess copy) throws IOException, InterruptedException {
         Message serializable = keyOf("open").toBuilder().setSerializable(true).build();
-        copy.await("the refusal", () -> copy.send(Method.RANGE, serializable).text().contains("refuses all clients"));
+        assertThat(copy.send(Method.RANGE, serializable).text()).contains("refuses all clients");
         for (String path : List.of("/v1/kv/open?serializable=true", "/v1/watch?prefix=&after=0", "/v1/log", "/v1/snapshot")) {
             assertThat(copy.member().get(path).body()).as(path).contains("refuses all clients", "--follow-user");
         }
@@ -203,7 +225,8 @@ final class CopyUsersIT extends CopySiteFixture {
         StoreProcess copy = CopySite.followersOf(copies).getFirst();
         enableAuth(source);
         source.logIn("root", "secret");
-        assertThat(copy.send(Method.PUT, putOf("app/b", "1")).text()).endsWith("user name is empty");
+        assertThat(copy.send(Method.PUT, putOf("app/b", "1")).text()).containsAnyOf("user name is empty", "refuses all clients");
+        awaitLogin(copy, "reads", "first");
 
         assertThat(answerAfter("user delete reads", source, copy, Method.RANGE, keyOf("app/a"))).isEqualTo(INVALID_TOKEN);
         assertThat(answerAfter("user delete writes", source, copy, Method.PUT, putOf("app/b", "1"))).isEqualTo(INVALID_TOKEN);

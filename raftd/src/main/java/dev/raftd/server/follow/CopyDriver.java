@@ -57,21 +57,17 @@ public final class CopyDriver {
         return List.of(new Task("copying the keys", "follow-events", 0, copier::run),
                 new Task("monitoring the source", "follow-monitor", 0, monitor::run),
                 new Task("polling the source", "follow-polls", 0, polls::run),
-                new Task(USERS, "follow-users", 0, this::runUsers),
+                new Task(USERS, "follow-users", 0, polls::runUsers),
+                new Task("checking the source's authentication", "follow-lockout", 0, lockout::run),
                 new Task(READS, "follow-reads", 0, reads::run),
                 new Task("supervising the switch", "follow-watchdog", 0, this::supervise),
                 new Task("checking the fence", "follow-fence", 0, fence::run),
                 new Task("expiring inherited leases", "follow-leases", 0, leases::run));
     }
 
-    private long runUsers() {
-        lockout.checkIfDue();
-        return polls.runUsers();
-    }
-
-    /// Why the copy cannot get the users of a source that has enabled authentication; null if nothing shows that.
+    /// Why this member must refuse its data, which is open although the source is not; null if nothing shows that.
     public @Nullable String lockout() {
-        return lockout.reason();
+        return lockout.refusal();
     }
 
     private long supervise() {
@@ -144,6 +140,10 @@ public final class CopyDriver {
     }
 
     private @Nullable String problem(FollowState follow) {
+        String refusal = lockout.refusal();
+        if (refusal != null) {
+            return refusal;
+        }
         return switch (follow.phase()) {
             case STANDBY, FORWARDING, SWITCHING ->
                 first(Stream.concat(Stream.of(monitor.trouble(), copier.trouble(), fence.trouble()), polls.troubles()));

@@ -36,6 +36,16 @@ public interface CopyHost {
     /// Lets a held lease expire.
     void releaseLease(long id);
 
+    /// Why this member refuses its clients, according to its data directory; null if it does not.
+    @Nullable
+    String storedLockout();
+
+    /// Replaces that durably.
+    void storeLockout(@Nullable String reason);
+
+    /// The path of the file that holds it.
+    String lockoutFile();
+
     /// The commands of one thread enter the log in the order of the calls.
     CompletableFuture<Outcome> propose(FollowCommand command);
 

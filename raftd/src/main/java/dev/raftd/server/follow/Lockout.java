@@ -1,49 +1,79 @@
 package dev.raftd.server.follow;
 
 import dev.raftd.server.follow.SourceException.SourceFault;
+import dev.raftd.server.follow.SourceMember.AuthVersion;
+import dev.raftd.server.storage.StorageException;
+import dev.raftd.server.task.TaskFailure;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Notices that the source has enabled authentication and withholds its users, so that the copy cannot enable it too. Each member finds
-/// that out itself, because each one serves old keys. Confined to one thread, except for [#reason].
+/// Notices that the source has authentication while the copy has none yet. Each member finds that out itself, because each one serves old
+/// keys, and stores it, because the source may be down at its next start. Confined to one thread, except for [#refusal].
 final class Lockout {
     private static final long PERIOD_MILLIS = 2_000;
 
     private final CopyContext context;
     private final SourceLink link;
-    private long dueMillis;
+    private final TaskFailure storing;
     private volatile @Nullable String reason;
+    private @Nullable String stored;
 
     Lockout(CopyContext context) {
         this.context = context;
         link = new SourceLink(context);
-        dueMillis = context.clock().now();
+        storing = context.failureOf("storing whether the source has authentication");
+        stored = context.host().storedLockout();
+        reason = stored;
     }
 
-    void checkIfDue() {
+    /// Returns the pause before the next call.
+    long run() {
         if (!isOpenCopy()) {
             reason = null;
             link.close();
-        } else if (context.clock().now() >= dueMillis) {
+        } else if (context.follow().isFollowing()) {
+            askSource();
+        }
+        if (!Objects.equals(reason, stored) || storing.cause() != null) {
             try {
-                var _ = link.call(context.users()::ask);
-                reason = null;
-            } catch (SourceException e) {
-                // a source that does not answer neither begins nor ends a lockout
-                if (e.fault() == SourceFault.UNAUTHORIZED) {
-                    reason = e.detail();
-                }
+                context.host().storeLockout(reason);
+                stored = reason;
+                storing.succeeded();
+            } catch (StorageException e) {
+                storing.failed(e);
             }
-            dueMillis = context.clock().now() + PERIOD_MILLIS;
+        }
+        return PERIOD_MILLIS;
+    }
+
+    private void askSource() {
+        try {
+            AuthVersion users = link.call(context.users()::ask).users();
+            if (users != null && users.isEnabled()) {
+                reason = "the source has enabled authentication, and the copy must download a snapshot for its users";
+                context.users().demand();
+            } else {
+                reason = null;
+            }
+        } catch (SourceException e) {
+            // a source that does not answer neither begins nor ends a lockout
+            if (e.fault() == SourceFault.UNAUTHORIZED) {
+                reason = e.detail();
+            }
         }
     }
 
     private boolean isOpenCopy() {
-        return context.follow().isFollowing() && !context.host().state().auth().isEnabled();
+        return context.follow().isReadOnly() && !context.host().state().auth().isEnabled();
     }
 
     /// Null unless this member must refuse its data.
     @Nullable
-    String reason() {
-        return reason;
+    String refusal() {
+        String known = reason;
+        return known == null || context.host().state().auth().isEnabled()
+                ? null
+                : known + "; this member refuses all clients until it has the source's users; if the source is lost, delete "
+                        + context.host().lockoutFile() + " and restart the member, which then serves every client";
     }
 }

@@ -109,7 +109,7 @@ public final class Admission {
     public void admit(Caller caller, Access access, String name, Reply<Caller> unmetered) {
         Reply<Caller> reply = guard.meter().other(caller).untilFailure(unmetered);
         Action.Enter action = new Action.Enter(name, access);
-        Failure lockout = isAuthEnabled() ? null : guard.lockout();
+        Failure lockout = guard.lockout();
         if (lockout != null) {
             reply.failed(lockout);
         } else if (mayLackUsers(Access.KEYS)) {

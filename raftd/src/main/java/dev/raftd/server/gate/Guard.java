@@ -339,10 +339,7 @@ final class Guard {
     @Nullable
     Failure lockout() {
         String reason = copy == null ? null : copy.lockout();
-        return reason == null
-                ? null
-                : Failure.notApplied(ErrorCode.SOURCE_UNAVAILABLE, "this copy refuses all clients until it has the users of its source: "
-                        + reason + "; if the source is lost, restart this member, which then serves every client");
+        return reason == null ? null : Failure.notApplied(ErrorCode.SOURCE_UNAVAILABLE, reason);
     }
 
     boolean isJoining() {

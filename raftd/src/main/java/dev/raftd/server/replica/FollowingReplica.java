@@ -9,14 +9,16 @@ import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
+import dev.raftd.server.storage.Verdicts;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Connects the driver of a copy to a replica.
 ///
 /// @param waiter blocks until the replica has answered
-public record FollowingReplica(Replica replica, Consumer<CompletableFuture<?>> waiter) implements CopyHost {
+public record FollowingReplica(Replica replica, Verdicts verdicts, Consumer<CompletableFuture<?>> waiter) implements CopyHost {
     @Override
     public List<Long> heldLeases() {
         return replica.processor.leases().holds().waiting();
@@ -46,6 +48,25 @@ public record FollowingReplica(Replica replica, Consumer<CompletableFuture<?>> w
     @Override
     public int voters() {
         return replica.view().conf().voters().size();
+    }
+
+    @Override
+    public @Nullable String storedLockout() {
+        return verdicts.read(Verdicts.Kind.LACKS_USERS);
+    }
+
+    @Override
+    public void storeLockout(@Nullable String reason) {
+        if (reason == null) {
+            verdicts.lift(Verdicts.Kind.LACKS_USERS);
+        } else {
+            verdicts.store(Verdicts.Kind.LACKS_USERS, reason);
+        }
+    }
+
+    @Override
+    public String lockoutFile() {
+        return verdicts.path(Verdicts.Kind.LACKS_USERS);
     }
 
     @Override

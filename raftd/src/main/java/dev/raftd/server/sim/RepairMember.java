@@ -78,7 +78,7 @@ final class RepairMember implements Transport, KeeperView {
     private final int levelMax;
     private final KnownPeers known;
     private final SnapshotFiles snapshots;
-    private final MemberFiles files;
+    final MemberFiles files;
     private final CommitHistory commits;
     private SimBackup.@Nullable MemberBackup backup;
     private @Nullable CopyDriver driver;

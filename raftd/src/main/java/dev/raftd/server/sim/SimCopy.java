@@ -76,7 +76,7 @@ final class SimCopy implements CopyClock {
     }
 
     CopyDriver start(RepairMember member) {
-        FollowingReplica host = new FollowingReplica(member.replica, answer -> {
+        FollowingReplica host = new FollowingReplica(member.replica, member.files.recovered().verdicts(), answer -> {
             member.machine.after(0, member::work);
             while (!answer.isDone()) {
                 fibers.sleep(ANSWER_NANOS);

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Stores the faults of this member's data that only other members can reveal, so that a restart does not forget them. Thread-safe.
+/// Stores the faults of this member's data that only other processes can reveal, so that a restart does not forget them. Thread-safe.
 ///
 /// A verdict holds iff its file exists, with one exception for release 0.5.0. So a torn or unreadable file still counts. The files are in `wal/`,
 /// because every release moves or deletes all of that directory when it replaces the data, even a release that does not know them.
@@ -16,7 +16,8 @@ public final class Verdicts {
     public enum Kind {
         STATE_DIFFERS("state-differs", "the store of this member differs from that of the majority"),
         ROLLED_BACK("rolled-back", "the data directory is older than a state of this member that another member has seen"),
-        ENTRIES_MISSING("entries-missing", "this member has lost entries that it had acknowledged");
+        ENTRIES_MISSING("entries-missing", "this member has lost entries that it had acknowledged"),
+        LACKS_USERS("lacks-users", "this copy is open, although its source has authentication");
 
         private final String file;
         private final String summary;
@@ -106,6 +107,20 @@ public final class Verdicts {
     /// @throws StorageException NO_SPACE, IO
     public void store(Kind kind, String text) {
         store(kind.file, text);
+    }
+
+    /// Removes a verdict durably, if it exists.
+    ///
+    /// @throws StorageException IO
+    public void lift(Kind kind) {
+        try {
+            if (exists(kind.file)) {
+                wal.delete(kind.file);
+            }
+            wal.sync();
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot delete " + path(kind));
+        }
     }
 
     private void store(String name, String text) {

@@ -29,6 +29,8 @@ import dev.raftd.server.lease.LeaseClock;
 import dev.raftd.server.mvcc.ValueFiles;
 import dev.raftd.server.replica.KeyWriteReply;
 import dev.raftd.server.reply.Failure;
+import dev.raftd.server.storage.StorageException;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +80,7 @@ abstract class ScriptedCopy {
     int authCalls;
     boolean deniesUsers;
     long leadingTerm = 1;
+    String storedLockout;
 
     ScriptedCopy() {
         store.follow(new FollowState.Contact(7, URLS, nowMillis, 1, nowMillis));
@@ -176,6 +179,24 @@ abstract class ScriptedCopy {
         @Override
         public void releaseLease(long id) {
             leases.holds().release(id);
+        }
+
+        @Override
+        public String storedLockout() {
+            return storedLockout;
+        }
+
+        @Override
+        public void storeLockout(String reason) {
+            if (isDiskFull) {
+                throw StorageException.of(new IOException("full"), "cannot write");
+            }
+            storedLockout = reason;
+        }
+
+        @Override
+        public String lockoutFile() {
+            return "wal/lacks-users";
         }
 
         @Override

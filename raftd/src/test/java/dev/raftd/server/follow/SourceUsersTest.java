@@ -188,18 +188,50 @@ final class SourceUsersTest extends ScriptedCopy {
     }
 
     @Test
-    void anOpenCopyIsLockedOutOnlyWhileItsSourceWithholdsTheUsers() {
-        run("users");
+    void anOpenCopyIsLockedOutUntilItHasTheUsersOfItsSource() {
+        run("lockout");
         assertThat(driver.lockout()).isNull();
         version = "3.4.37";
         users = admins(4, "root");
-        nowMillis += 10_000;
-        run("users");
-        assertThat(driver.lockout()).contains("the source has authentication");
+        assertThat(run("lockout").problem()).isEqualTo(driver.lockout()).contains("the source has authentication", "refuses all clients");
 
         version = "3.5.30";
-        nowMillis += 10_000;
+        run("lockout");
+        assertThat(driver.lockout()).contains("must download");
+        leadingTerm = 0;
         run("users");
+        assertThat(store.auth().isEnabled()).isTrue();
+        assertThat(driver.lockout()).isNull();
+        run("lockout");
+        assertThat(storedLockout).isNull();
+    }
+
+    @Test
+    void aLockoutOutlastsAFullDiskAndARestartWhileTheSourceIsDown() {
+        users = admins(4, "root");
+        isDiskFull = true;
+        run("lockout");
+        assertThat(driver.lockout()).isNotNull();
+        isDiskFull = false;
+        run("lockout");
+
+        down = "https";
+        start(List.of());
+        assertThat(driver.lockout()).contains("delete wal/lacks-users");
+        run("lockout");
+        assertThat(driver.lockout()).isNotNull();
+
+        down = "none";
+        users = ImportedUsers.NONE;
+        run("lockout");
+        assertThat(driver.lockout()).isNull();
+        assertThat(storedLockout).isNull();
+    }
+
+    @Test
+    void aSourceThatIsDownLocksNoCopyOut() {
+        down = "https";
+        run("lockout");
         assertThat(driver.lockout()).isNull();
     }
 
