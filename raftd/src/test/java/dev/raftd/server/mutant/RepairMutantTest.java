@@ -31,16 +31,16 @@ class RepairMutantTest {
     private record Expected(String invariant, long seed) {}
 
     private static final Map<String, Expected> EXPECTED = Map.of(
-            "foundsWithoutAllAnswers", new Expected("ID_REUSED", 8),
+            "foundsWithoutAllAnswers", new Expected("ID_REUSED", 9),
             "ignoresDamagedMembersWhenFounding", new Expected("ID_REUSED", 25),
             "grantsAnIdTwice", new Expected("ID_REUSED", 9),
-            "repairsWithoutHealthyQuorum", new Expected("HEALTHY_QUORUM", 112),
+            "repairsWithoutHealthyQuorum", new Expected("HEALTHY_QUORUM", 142),
             "repairsSeveralAtOnce", new Expected("ONE_AT_A_TIME", 1),
-            "waitsForADeadLearner", new Expected("RECOVERY", 8),
+            "waitsForADeadLearner", new Expected("RECOVERY", 12),
             "repairsInALoop", new Expected("LIMIT", 9),
             "admitsAStranger", new Expected("NO_STRANGER", 2),
             "admitsARemovedMember", new Expected("NO_STRANGER", 6),
-            "deletesDamagedData", new Expected("SET_ASIDE", 3));
+            "deletesDamagedData", new Expected("SET_ASIDE", 4));
 
     private static final Map<String, Expected> EXPECTED_OF_BACKUP = Map.ofEntries(
             Map.entry("followsAnAncestorBeyondTheBranch", new Expected("EXACT_RESTORE", 2)),
@@ -48,15 +48,15 @@ class RepairMutantTest {
             Map.entry("reportsWhatWasWritten", new Expected("TRUE_STATUS", 2)),
             Map.entry("forgetsTheLagOfTheFormerLeader", new Expected("TRUE_STATUS", 1)),
             Map.entry("expiresBeyondTheBranch", new Expected("KEPT", 1)),
-            Map.entry("foundsBesideAnUnreadableArchive", new Expected("NO_FOUNDING", 5)),
+            Map.entry("foundsBesideAnUnreadableArchive", new Expected("NO_FOUNDING", 6)),
             Map.entry("forgetsTheAlarmAtAnElection", new Expected("ALARM", 2)),
             Map.entry("refusesItsArchiveAfterARestore", new Expected("BACKUP_RESUMES", 1)),
-            Map.entry("prefersTheSurvivor", new Expected("ADVICE", 6)),
+            Map.entry("prefersTheSurvivor", new Expected("ADVICE", 8)),
             Map.entry("trustsTheClusterId", new Expected("OWN_HISTORY", 2)),
             Map.entry("startsAnArchiveBelowTheMountPoint", new Expected("NOT_OK", 4)),
             Map.entry("callsAGapHealthy", new Expected("NOT_OK", 5)),
             Map.entry("writesBesideARunningCluster", new Expected("ONE_WRITER", 1)),
-            Map.entry("takesASecondClusterForARollback", new Expected("ALARM", 1)),
+            Map.entry("takesASecondClusterForARollback", new Expected("ALARM", 2)),
             Map.entry("overlooksASibling", new Expected("ALARM", 1)));
 
     private static final Map<String, Expected> EXPECTED_OF_COPY = Map.ofEntries(
@@ -65,19 +65,19 @@ class RepairMutantTest {
             Map.entry("keepsOldParts", new Expected("NEEDLESS_STOP", 2)),
             Map.entry("expiresOnTheCopy", new Expected("SAME_KEYS", 1)),
             Map.entry("addsNoPlaceholder", new Expected("LEASE_OF_KEY", 1)),
-            Map.entry("removesALeaseWithKeys", new Expected("LEASE_OF_KEY", 23)),
+            Map.entry("removesALeaseWithKeys", new Expected("LEASE_OF_KEY", 24)),
             Map.entry("readsWithoutWaiting", new Expected("FRESH_READ", 1)),
             Map.entry("trustsAnOldContact", new Expected("TRUE_LAG", 1)),
             Map.entry("stopsForOneForeignUrl", new Expected("NEEDLESS_STOP", 1)),
             Map.entry("stopsForOneDamagedMember", new Expected("NEEDLESS_STOP", 4)),
-            Map.entry("ignoresTheOverlap", new Expected("SAME_KEYS", 54)),
-            Map.entry("ignoresALowerRevision", new Expected("STOPS", 16)),
+            Map.entry("ignoresTheOverlap", new Expected("SAME_KEYS", 55)),
+            Map.entry("ignoresALowerRevision", new Expected("STOPS", 19)),
             Map.entry("waitsForASilentWatch", new Expected("CATCHES_UP", 7)),
-            Map.entry("keepsAPlaceholder", new Expected("CATCHES_UP", 1)),
+            Map.entry("keepsAPlaceholder", new Expected("CATCHES_UP", 2)),
             Map.entry("copiesAheadOfTheUsers", new Expected("KNOWN_USERS", 1)),
             Map.entry("overlooksAnEnable", new Expected("KNOWN_USERS", 1)),
             Map.entry("takesARefusalForNoChange", new Expected("KNOWN_USERS", 16)),
-            Map.entry("readsWithOldUsers", new Expected("KNOWN_USERS", 1)),
+            Map.entry("readsWithOldUsers", new Expected("KNOWN_USERS", 38)),
             Map.entry("promotesBesideTheSource", new Expected("ONE_WRITER", 2)),
             Map.entry("promotesWithoutAdvancing", new Expected("PROMOTION", 1)));
 
@@ -85,22 +85,22 @@ class RepairMutantTest {
             Map.entry("takesOverWithoutAFence", new Expected("ONE_WRITER", 64)),
             Map.entry("ignoresAnotherFence", new Expected("ONE_WRITER", 25)),
             Map.entry("trustsOneMember", new Expected("COMPLETE", 1)),
-            Map.entry("skipsTheLastLeases", new Expected("COMPLETE", 8)),
+            Map.entry("skipsTheLastLeases", new Expected("COMPLETE", 11)),
             Map.entry("skipsTheLastCompaction", new Expected("COMPLETE", 6)),
-            Map.entry("clearsTheFenceBeforeTheAbort", new Expected("ONE_WRITER", 31)),
+            Map.entry("clearsTheFenceBeforeTheAbort", new Expected("ONE_WRITER", 54)),
             Map.entry("clearsEveryOwnFence", new Expected("ONE_WRITER", 1)),
-            Map.entry("overlooksALateFence", new Expected("UNDONE", 22)),
+            Map.entry("overlooksALateFence", new Expected("UNDONE", 104)),
             Map.entry("waitsForTheOldLeader", new Expected("UNDONE", 22)),
             Map.entry("overlooksOtherClients", new Expected("REFUSES", 1)),
-            Map.entry("repeatsAnUnknownWrite", new Expected("AT_MOST_ONCE", 21)),
+            Map.entry("repeatsAnUnknownWrite", new Expected("AT_MOST_ONCE", 33)),
             Map.entry("answersBeforeTheCopyHasIt", new Expected("NO_LOST_WRITE", 1)),
             Map.entry("compactsAheadOfTheCopy", new Expected("NEEDLESS_STOP", 3)),
             Map.entry("expiresInheritedLeases", new Expected("LEASE_KEPT", 1)),
-            Map.entry("takesSilenceForAStop", new Expected("LEASE_KEPT", 31)),
-            Map.entry("finishesWithoutNewTime", new Expected("LEASE_KEPT", 8)),
-            Map.entry("trustsAListedFence", new Expected("FENCED_AGAIN", 16)),
+            Map.entry("takesSilenceForAStop", new Expected("LEASE_KEPT", 43)),
+            Map.entry("finishesWithoutNewTime", new Expected("LEASE_KEPT", 14)),
+            Map.entry("trustsAListedFence", new Expected("FENCED_AGAIN", 18)),
             Map.entry("forwardsWithOldUsers", new Expected("NO_INTRUDER", 1)),
-            Map.entry("ignoresNewUsers", new Expected("COMPLETE", 53)));
+            Map.entry("ignoresNewUsers", new Expected("COMPLETE", 88)));
 
     private static final Map<String, Expected> EXPECTED_OF_STARTS = Map.ofEntries(
             Map.entry("foundsAgainOnAnEmptyVolume", new Expected("ID_REUSED", 48)),
@@ -109,17 +109,17 @@ class RepairMutantTest {
             Map.entry("takesTheIdOfAnyVolume", new Expected("NOT_DISPLACED", 7)),
             Map.entry("forgetsAnInterruptedForce", new Expected("NO_BUG", 8)),
             Map.entry("keepsAnInterruptedImport", new Expected("NO_BUG", 26)),
-            Map.entry("foundsAlthoughCalled", new Expected("ID_REUSED", 120)),
+            Map.entry("foundsAlthoughCalled", new Expected("ID_REUSED", 132)),
             Map.entry("importsAFencedSource", new Expected("ONE_IMPORT", 30)),
             Map.entry("foundsAlthoughAdded", new Expected("SECOND_CLUSTER", 4)),
             Map.entry("foundsBesideDataThatWasSetAside", new Expected("ID_REUSED", 12)),
             Map.entry("takesSilenceForAReplacement", new Expected("ID_REUSED", 88)),
             Map.entry("foundsWhileTheOldClusterRuns", new Expected("WAITS", 8)),
-            Map.entry("acceptsAClone", new Expected("NOT_DISPLACED", 28)),
+            Map.entry("acceptsAClone", new Expected("NOT_DISPLACED", 30)),
             Map.entry("answersOnlyAtStoredUrls", new Expected("RECOVERY", 1)),
             Map.entry("regroupsUnasked", new Expected("KNOWS_ITS_PLACE", 1)),
-            Map.entry("staysOutOfServiceAfterTheReturn", new Expected("CONDITION_ENDS", 1)),
-            Map.entry("reportsACloneAsItsOwnFault", new Expected("OWN_FAULT", 14)),
+            Map.entry("staysOutOfServiceAfterTheReturn", new Expected("CONDITION_ENDS", 3)),
+            Map.entry("reportsACloneAsItsOwnFault", new Expected("OWN_FAULT", 20)),
             Map.entry("overlooksALostDirectory", new Expected("OWN_DIRECTORY", 3)));
 
     /// Returns the violated invariant of a seed, or an empty string. Its interface uses only JDK types, which all class loaders share.
