@@ -193,7 +193,8 @@ final class BundleCommand implements Callable<Integer>, Configured {
     }
 
     private static byte[] json(Object value) throws IOException {
-        return ApiJson.lenient().writerWithDefaultPrettyPrinter().writeValueAsBytes(value);
+        return ClusterToken.hiddenInJson(ApiJson.lenient().writerWithDefaultPrettyPrinter().writeValueAsString(value))
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     private static void add(ZipOutputStream zip, String name, byte[] bytes) throws IOException {

@@ -102,6 +102,13 @@ class BundleCommandTest {
     }
 
     @Test
+    void theClusterTokenInTheMessageOfAnOlderMemberIsLeftOut() {
+        member.on("GET /v1/incidents", new IncidentsResponse(1,
+                List.of(new Incident(2_000, "exited", 2, "run raftd restore --cluster-token=\"s3\\cret\" --id 2")), List.of()));
+        assertThat(open(save(), "incidents", "").out()).contains("run raftd restore --cluster-token=(hidden)\n");
+    }
+
+    @Test
     void savedBundleShowsTheIncidents() {
         member.on("GET /v1/incidents",
                 new IncidentsResponse(1, List.of(new Incident(2_000, "exited", 2, "member 2 ended with status 78 (corrupt)")),
