@@ -128,8 +128,8 @@ final class Painter {
     private List<AttributedString> problems(Frame frame) {
         List<AttributedString> problems = new ArrayList<>();
         Optional<ReportedLeader> reported = frame.reportedLeader();
-        if (frame.leader().isEmpty() && frame.rows().stream().anyMatch(MemberRow::isUnasked)) {
-            problems.add(style.text(Tone.BAD, " some members were not asked; name them in --endpoints"));
+        if (reported.flatMap(leader -> frame.row(leader.id())).filter(MemberRow::isUnasked).isPresent()) {
+            problems.add(style.text(Tone.BAD, " the leader was not asked; name it in --endpoints"));
         } else if (reported.isPresent()) {
             problems.add(style.text(Tone.BAD, " " + frame.names().apply(reported.get().sentence()) + "; see 'raftctl why'"));
         } else if (frame.leader().isEmpty()) {
@@ -148,6 +148,9 @@ final class Painter {
             return "no member answers";
         }
         long answering = frame.answers().filter(s -> voters.contains(s.self().id())).count();
+        if (frame.rows().stream().anyMatch(MemberRow::isUnasked)) {
+            return "some members were not asked";
+        }
         return answering + " of " + voters.size() + " voters " + (answering == 1 ? "answers" : "answer") + ", an election needs "
                 + MajorityConfig.quorum(voters.size());
     }

@@ -42,7 +42,7 @@ class PainterTest {
     @Test
     void aLeaderThatWasNotAskedIsNotBlamed() {
         Frame frame = new Frame(List.of(MemberRow.unreachable(1, 4, MemberVerifier.NOT_ASKED), SampleFrames.usual().rows().get(1)));
-        assertThat(text(paint(frame, ViewState.START, 80, 24, PLAIN))).contains("not asked; name them in --endpoints")
+        assertThat(text(paint(frame, ViewState.START, 80, 24, PLAIN))).contains("not asked; name it in --endpoints")
                 .doesNotContain("unreachable", "not answer");
     }
 
