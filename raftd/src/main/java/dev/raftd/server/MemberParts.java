@@ -108,7 +108,8 @@ final class MemberParts {
         replica = new Replica(configs.replica(), files.recovered(), bootstrap, environment, listeners(watches, commits, host), preload);
         preload.close();
 
-        copy = new CopyDriver(configs.copy(), new FollowingReplica(replica, files.recovered().verdicts(), CompletableFuture::join), host.source, tasks, tasks::wake);
+        copy = new CopyDriver(configs.copy(), new FollowingReplica(replica, files.recovered().verdicts(), CompletableFuture::join),
+                host.source, tasks, tasks::wake);
         http = configs.http();
         gate = new Gate(http, config.limits().requests(), new Gate.Security(config.security().auth(), outputs.audit), replica.requests(),
                 watches, dialer, budgets, copy);

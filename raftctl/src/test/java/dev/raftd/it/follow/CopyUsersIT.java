@@ -132,10 +132,22 @@ final class CopyUsersIT extends CopySiteFixture {
     void aCopyWithoutALoginStaysClosedAfterTheLossOfItsSourceUntilItsAdviceIsFollowed() throws Exception {
         StoreProcess etcd = site.etcd();
         StoreProcess copy = site.copyOf(etcd);
+        long lease = etcd.grant(3_600);
+        etcd.put("payroll/a", "1", lease);
         copy.awaitRevision(etcd.put("open", "1"));
-        enableAuth(etcd);
+        assertThat(copy.get("payroll/a")).isEqualTo("1");
+        assertThat(copy.member().get(Paths.SPACE).body()).contains("payroll");
         Path verdict = copy.dataDir().resolve("wal/lacks-users");
-        copy.await("the verdict", () -> Files.exists(verdict) && Files.size(verdict) > 0);
+        try (EventLog stream = new EventLog(copy.client(), 0)) {
+            enableAuth(etcd);
+            copy.await("the verdict", () -> Files.exists(verdict) && Files.size(verdict) > 0);
+            assertThat(stream.create(1).getCancelReason()).contains("refuses all clients");
+        }
+        for (String path : List.of(Paths.SPACE, Paths.CLIENTS, Paths.WHY, Paths.STATUS, Paths.INCIDENTS, Paths.OVERVIEW)) {
+            assertThat(copy.member().get(path).body()).as(path).doesNotContain("payroll");
+        }
+        assertThat(copy.send(Method.TIME_TO_LIVE, EtcdApi.LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build()).text())
+                .doesNotContain("payroll");
         etcd.kill();
         copy.kill();
         copy.start(CopySite.follow(etcd));

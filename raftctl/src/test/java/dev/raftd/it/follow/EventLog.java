@@ -51,9 +51,14 @@ final class EventLog implements AutoCloseable {
                 received.add("the server has ended the stream");
             }
         });
+        assertThat(create(firstRevision).getCreated()).isTrue();
+    }
+
+    /// Adds a watch to the stream, and returns the next response.
+    EtcdApi.WatchResponse create(long firstRevision) throws InterruptedException {
         requests.onNext(EtcdApi.WatchRequest.newBuilder().setCreateRequest(EtcdApi.WatchCreateRequest.newBuilder()
                 .setKey(StoreProcess.ALL).setRangeEnd(StoreProcess.ALL).setStartRevision(firstRevision)).build());
-        assertThat(next().getCreated()).isTrue();
+        return next();
     }
 
     EtcdApi.WatchResponse next() throws InterruptedException {

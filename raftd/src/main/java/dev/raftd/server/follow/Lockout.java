@@ -1,7 +1,7 @@
 package dev.raftd.server.follow;
 
 import dev.raftd.server.follow.SourceException.SourceFault;
-import dev.raftd.server.follow.SourceMember.AuthVersion;
+import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.task.TaskFailure;
 import java.util.Objects;
@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// keys, and stores it, because the source may be down at its next start. Confined to one thread, except for [#refusal].
 final class Lockout {
     private static final long PERIOD_MILLIS = 2_000;
+    private static final String NEEDS_DOWNLOAD = "the source has enabled authentication, and the copy must download its users";
 
     private final CopyContext context;
     private final SourceLink link;
@@ -48,13 +49,16 @@ final class Lockout {
 
     private void askSource() {
         try {
-            AuthVersion users = link.call(context.users()::ask).users();
-            if (users != null && users.isEnabled()) {
-                reason = "the source has enabled authentication, and the copy must download a snapshot for its users";
+            reason = link.call(member -> {
+                if (member.revisionIfOpen().isPresent()) {
+                    return false;
+                }
+                reason = Objects.requireNonNullElse(reason, NEEDS_DOWNLOAD);
+                // fails with the next step if the users cannot be had
+                var _ = member.requireAuthVersionUnlessOpen();
                 context.users().demand();
-            } else {
-                reason = null;
-            }
+                return true;
+            }) ? NEEDS_DOWNLOAD : null;
         } catch (SourceException e) {
             // a source that does not answer neither begins nor ends a lockout
             if (e.fault() == SourceFault.UNAUTHORIZED) {
@@ -71,9 +75,15 @@ final class Lockout {
     @Nullable
     String refusal() {
         String known = reason;
-        return known == null || context.host().state().auth().isEnabled()
-                ? null
-                : known + "; this member refuses all clients until it has the source's users; if the source is lost, delete "
-                        + context.host().lockoutFile() + " and restart the member, which then serves every client";
+        if (known == null || context.host().state().auth().isEnabled()) {
+            return null;
+        }
+        String opening = "delete " + context.host().lockoutFile() + " on each member and restart it, which opens the copy to every client";
+        FollowState follow = context.host().state().follow();
+        return follow != null && follow.phase() == FollowState.Phase.STOPPED
+                ? follow.stopReason() + "; this member refuses all clients, because it can no longer get the source's users; "
+                        + "start a new copy, or " + opening
+                : known + "; this member refuses all clients until it has the source's users; "
+                        + "if the source is lost and nothing answers at its URLs, " + opening;
     }
 }

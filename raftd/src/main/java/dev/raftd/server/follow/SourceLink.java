@@ -41,7 +41,10 @@ final class SourceLink {
         }
         List<SourceException> ofUrls = failures.subList(failures.size() - urls.size(), failures.size());
         isGone = ofUrls.stream().allMatch(e -> e.fault() == SourceFault.CLOSED || e.fault() == SourceFault.OTHER_CLUSTER);
-        SourceException best = ofUrls.stream().max(Comparator.comparing(SourceException::fault)).orElseThrow();
+        // a URL of another cluster must not hide that the source has authentication
+        boolean isProtected = ofUrls.stream().anyMatch(e -> e.fault() == SourceFault.UNAUTHORIZED);
+        SourceException best = ofUrls.stream().filter(e -> !isProtected || e.fault() != SourceFault.OTHER_CLUSTER)
+                .max(Comparator.comparing(SourceException::fault)).orElseThrow();
         boolean isMixed = best.fault() == SourceFault.OTHER_CLUSTER && ofUrls.stream().anyMatch(e -> e.fault() != best.fault());
         throw new SourceException(isMixed ? SourceFault.REFUSED : best.fault(),
                 best, urls.size() == 1 || best.fault() == SourceFault.OTHER_HISTORY ? "" : "; no other URL of the source works either");

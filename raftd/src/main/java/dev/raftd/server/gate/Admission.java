@@ -195,7 +195,7 @@ public final class Admission {
 
     /// Whether an admitted caller has this access now.
     public boolean hasAccess(Caller caller, Access access) {
-        return check(caller, new Action.Enter("", access), guard.auth()) == null;
+        return check(caller, new Action.Enter("", access), guard.forReports(guard.auth())) == null;
     }
 
     /// A call on keys is refused by its action, because the protocol decides how: a watch stream, for example, stays open.

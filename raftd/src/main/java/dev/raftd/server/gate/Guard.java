@@ -78,11 +78,16 @@ final class Guard {
         return requests.auth();
     }
 
-    /// The failure for a request for data if this member's store differs from the majority's; otherwise null.
+    /// The state that decides which keys a report may name.
+    AuthState forReports(AuthState state) {
+        return lockout() == null ? state : AuthState.CLOSED;
+    }
+
+    /// The failure for a request for data if this member's store differs from the majority's, or during a [#lockout]; otherwise null.
     @Nullable
-    Failure stateDiffers() {
+    Failure withholdsData() {
         Failure reason = requests.notServingReason();
-        return reason != null && Effects.ofRefusal(reason.code().toString()).isStoreWrong() ? reason : null;
+        return reason != null && Effects.ofRefusal(reason.code().toString()).isStoreWrong() ? reason : lockout();
     }
 
     long leaseCount() {
@@ -174,7 +179,9 @@ final class Guard {
     /// If the view does not allow the action, closes it and fails the reply.
     boolean allows(Caller caller, Action action, StoreView view, Reply<?> reply) {
         // the last published state is cheaper to read than the view's, and never older
-        Failure refusal = requests.auth().isEnabled() ? Policy.check(caller, action, view) : null;
+        Failure refusal = requests.auth().isEnabled()
+                ? Policy.check(caller, action, view)
+                : action.access() == Access.KEYS ? lockout() : null;
         if (refusal != null) {
             view.close();
         }

@@ -42,7 +42,7 @@ public final class InspectionGate {
 
     /// @param withKeys whether the incidents name prefixes and keys, provided that the caller may read all keys
     public void incidents(Caller caller, long sinceMillis, boolean withKeys, Reply<IncidentsResponse> reply) {
-        boolean showsKeys = withKeys && Policy.check(caller, Action.Administration.INSPECT, guard.auth()) == null;
+        boolean showsKeys = withKeys && Policy.check(caller, Action.Administration.INSPECT, guard.forReports(guard.auth())) == null;
         guard.run(caller, Action.Administration.DIAGNOSE, reply, requests -> {
             IncidentsResponse all = requests.inspection().incidents(sinceMillis);
             reply.ok(new IncidentsResponse(all.id(),

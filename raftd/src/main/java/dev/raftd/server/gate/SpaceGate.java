@@ -59,7 +59,7 @@ public final class SpaceGate {
     private void answer(Caller caller, SpaceQuery query, Reply<SpaceResponse> reply) {
         SpaceResponse response;
         try (StoreView view = guard.store()) {
-            response = tracker.report(view, query, readable(caller, view.auth()));
+            response = tracker.report(view, query, readable(caller, guard.forReports(view.auth())));
         } catch (RuntimeException e) {
             LOG.error("measuring the space failed", e);
             reply.failed(Failure.notApplied(ErrorCode.INTERNAL, "measuring the space failed; the member's log has the reason"));

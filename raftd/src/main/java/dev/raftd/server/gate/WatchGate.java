@@ -49,7 +49,7 @@ public final class WatchGate {
         public void onRevoked(Consumer<Failure> task) {
             onRevoked = task;
             permits.add(this);
-            if (isOlderThan(guard.auth()) || guard.stateDiffers() != null) {
+            if (isOlderThan(guard.auth()) || guard.withholdsData() != null) {
                 watches.execute(this::holds);
             }
             Failure exceeded = exceededLimit;
@@ -85,10 +85,10 @@ public final class WatchGate {
 
         /// Checks the permission again if users or roles have changed. They are never older than the changes that a watch is about to report.
         private boolean holds() {
-            Failure wrongStore = guard.stateDiffers();
-            if (wrongStore != null) {
+            Failure withheld = guard.withholdsData();
+            if (withheld != null) {
                 revoked = true;
-                end(wrongStore);
+                end(withheld);
             }
             AuthState state = guard.auth();
             if (!revoked && (isOlderThan(state) || Credential.isRevoked(caller.credential()))) {
@@ -199,9 +199,9 @@ public final class WatchGate {
             guard.refuses(caller, action, refusal, _ -> {});
             return new Result.Failed<>(refusal);
         }
-        Failure wrongStore = guard.stateDiffers();
-        if (wrongStore != null) {
-            return new Result.Failed<>(wrongStore);
+        Failure withheld = guard.withholdsData();
+        if (withheld != null) {
+            return new Result.Failed<>(withheld);
         }
         Result<Runnable> reserved = memory.reserve(caller.client(), caller.connection(), heldBytes);
         if (!(reserved instanceof Result.Ok<Runnable>(Runnable releaseMemory))) {

@@ -96,7 +96,7 @@ public final class WorkloadGate {
     }
 
     private Predicate<KeyRange> readableBy(Caller caller) {
-        AuthState state = guard.auth();
+        AuthState state = guard.forReports(guard.auth());
         return keys -> Policy.check(caller, new Action.ReadKeys(keys), state) == null;
     }
 

@@ -22,6 +22,8 @@ public final class AuthState {
                 : Integer.compare(a.codePointAt(at), b.codePointAt(at));
     };
     public static final AuthState EMPTY = new AuthState(Header.INITIAL, TreePMap.empty(NAME_ORDER), TreePMap.empty(NAME_ORDER));
+    /// Allows nothing.
+    public static final AuthState CLOSED = new AuthState(new Header(true, 1, 0), EMPTY.users, EMPTY.roles);
 
     /// Every change of a store's users, roles or settings gives it a header that it never had before.
     ///

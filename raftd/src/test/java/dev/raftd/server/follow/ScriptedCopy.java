@@ -55,6 +55,7 @@ abstract class ScriptedCopy {
     /// The URL of a member that stays at revision 1, skips a revision in its watch, and has another hash.
     String damaged = "";
     String down = "none";
+    String foreign = "none";
     /// The start of the URLs that refuse connections.
     String closed = "none";
     boolean isDiskFull;
@@ -90,6 +91,9 @@ abstract class ScriptedCopy {
     void start(List<String> urls) {
         driver = new CopyDriver(new CopySettings(urls, new CopySettings.MemberLimits(100, 2, 0, false), (_, _) -> 42, 1 << 20),
                 new LocalHost(), (url, _) -> {
+                    if (url.equals(foreign)) {
+                        throw new SourceException(SourceFault.OTHER_CLUSTER, "another cluster");
+                    }
                     if (refusal != null) {
                         throw refusal;
                     }

@@ -229,6 +229,25 @@ final class SourceUsersTest extends ScriptedCopy {
     }
 
     @Test
+    void aLockoutBeginsAlthoughTheCallForTheUsersFailsAndOutlastsAStop() {
+        users = admins(4, "root");
+        deniesUsers = true;
+        run("lockout");
+        assertThat(driver.lockout()).contains("has enabled authentication");
+
+        apply(new FollowCommand.StopCopying(1, 1, "the source has compacted"));
+        assertThat(run("lockout").problem()).startsWith("the source has compacted; this member refuses all clients").contains("new copy");
+    }
+
+    @Test
+    void aUrlOfAnotherClusterDoesNotHideTheSourcesAuthentication() {
+        refusal = new SourceException(SourceException.SourceFault.UNAUTHORIZED, "needs a login");
+        foreign = URLS.getFirst();
+        run("lockout");
+        assertThat(driver.lockout()).startsWith("needs a login");
+    }
+
+    @Test
     void aSourceThatIsDownLocksNoCopyOut() {
         down = "https";
         run("lockout");
