@@ -67,7 +67,7 @@ final class SecuredClusterIT {
                 () -> Dist.run("", shell(asApp + "why")).toString());
         assertThat(members.getFirst().err()).as("raftctl and the members' probes").doesNotContain("TLS with", "bypass");
         assertThat(Dist.run("", shell(asApp + "get -e https://127.0.0.1:2380 app/greeting")).status()).isNotZero();
-        members.getFirst().awaitErr("has none of the allowed host names");
+        members.getFirst().awaitErr("is a client's");
 
         restoreTheMomentBeforeAMistake();
         replaceTheFirstMember();
