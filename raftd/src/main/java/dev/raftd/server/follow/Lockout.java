@@ -1,10 +1,12 @@
 package dev.raftd.server.follow;
 
 import dev.raftd.server.follow.SourceException.SourceFault;
+import dev.raftd.server.follow.SourceUsers.UserSample;
 import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.task.TaskFailure;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Notices that the source has authentication while the copy has none yet. Each member finds that out itself, because each one serves old
@@ -17,14 +19,14 @@ final class Lockout {
     private final SourceLink link;
     private final TaskFailure storing;
     private volatile @Nullable String reason;
-    private @Nullable String stored;
+    private boolean isStored;
 
     Lockout(CopyContext context) {
         this.context = context;
         link = new SourceLink(context);
         storing = context.failureOf("storing whether the source has authentication");
-        stored = context.host().storedLockout();
-        reason = stored;
+        reason = context.host().storedLockout();
+        isStored = reason != null;
     }
 
     /// Returns the pause before the next call.
@@ -35,10 +37,10 @@ final class Lockout {
         } else if (context.follow().isFollowing()) {
             askSource();
         }
-        if (!Objects.equals(reason, stored) || storing.cause() != null) {
+        if ((reason != null) != isStored || storing.cause() != null) {
             try {
                 context.host().storeLockout(reason);
-                stored = reason;
+                isStored = reason != null;
                 storing.succeeded();
             } catch (StorageException e) {
                 storing.failed(e);
@@ -49,21 +51,30 @@ final class Lockout {
 
     private void askSource() {
         try {
-            reason = link.call(member -> {
-                if (member.revisionIfOpen().isPresent()) {
-                    return false;
-                }
-                reason = Objects.requireNonNullElse(reason, NEEDS_DOWNLOAD);
-                // fails with the next step if the users cannot be had
-                var _ = member.requireAuthVersionUnlessOpen();
-                context.users().demand();
-                return true;
-            }) ? NEEDS_DOWNLOAD : null;
+            link.call(this::sampleUnlessOpen).ifPresent(this::awaitUsers);
         } catch (SourceException e) {
             // a source that does not answer neither begins nor ends a lockout
             if (e.fault() == SourceFault.UNAUTHORIZED) {
                 reason = e.detail();
             }
+        }
+    }
+
+    private Optional<UserSample> sampleUnlessOpen(SourceMember member) throws SourceException {
+        if (member.revisionIfOpen().isPresent()) {
+            reason = null;
+            return Optional.empty();
+        }
+        // this holds even if the next call fails
+        reason = Objects.requireNonNullElse(reason, NEEDS_DOWNLOAD);
+        return Optional.of(context.users().ask(member));
+    }
+
+    private void awaitUsers(UserSample sample) {
+        try {
+            context.users().await(sample, PERIOD_MILLIS);
+        } catch (SourceException e) {
+            reason = e.detail();
         }
     }
 

@@ -67,19 +67,14 @@ final class SourceUsers {
                         "the source's users or roles have changed, and the copy holds back everything newer until it has them"
                                 + (failure == null ? "; wait until it has downloaded a snapshot of the source" : ", but " + failure));
             }
-            demand();
+            if (!isWanted.getAndSet(true)) {
+                wakeDownload.run();
+            }
             clock.sleep(1 + Math.min(waitedMillis / 10, 50));
         }
     }
 
-    /// Asks for a download, and does not wait for it.
-    void demand() {
-        if (!isWanted.getAndSet(true)) {
-            wakeDownload.run();
-        }
-    }
-
-    /// Whether a task has asked for newer users since the last call.
+    /// Whether a task has waited for newer users since the last call.
     boolean takeDemand() {
         return isWanted.getAndSet(false);
     }

@@ -197,7 +197,7 @@ final class SourceUsersTest extends ScriptedCopy {
 
         version = "3.5.30";
         run("lockout");
-        assertThat(driver.lockout()).contains("must download");
+        assertThat(driver.lockout()).contains("until it has downloaded");
         leadingTerm = 0;
         run("users");
         assertThat(store.auth().isEnabled()).isTrue();
