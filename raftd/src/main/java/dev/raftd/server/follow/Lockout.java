@@ -3,7 +3,6 @@ package dev.raftd.server.follow;
 import dev.raftd.server.follow.SourceException.SourceFault;
 import dev.raftd.server.follow.SourceUsers.UserSample;
 import dev.raftd.server.kv.FollowState;
-import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.task.TaskFailure;
 import java.util.Objects;
 import java.util.Optional;
@@ -42,7 +41,7 @@ final class Lockout {
                 context.host().storeLockout(reason);
                 isStored = reason != null;
                 storing.succeeded();
-            } catch (StorageException e) {
+            } catch (RuntimeException e) {
                 storing.failed(e);
             }
         }
