@@ -78,7 +78,7 @@ groups:
         labels: {severity: page, why: store_full}
         annotations:
           summary: "The store has reached its quota or its index limit, and rejects puts"
-          next: "Run 'raftctl status' to see which. Delete keys, or raise --quota for the data, or the heap for the index, on all members."
+          next: "Run 'raftctl status' to see which. Delete keys and compact, or raise --quota for the data, or the heap for the index, on all members."
           cause: "store_full; 'raftctl why --explain store_full' explains it"
 
       - alert: RaftdQuotaAlmostReached
@@ -87,7 +87,7 @@ groups:
         labels: {severity: warning, why: store_full}
         annotations:
           summary: "The store of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota"
-          next: "Delete keys, or raise --quota on all members. A disk needs six times that space."
+          next: "Delete keys and compact, or raise --quota on all members. A disk needs six times that space."
           cause: "store_full; 'raftctl why --explain store_full' explains it"
 
       - alert: RaftdIndexLimitAlmostReached
@@ -96,7 +96,7 @@ groups:
         labels: {severity: warning, why: store_full}
         annotations:
           summary: "The index of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its limit"
-          next: "Delete keys, or give all members a larger heap, and a larger --index-limit if it is set."
+          next: "Delete keys and compact, or give all members a larger heap, and a larger --index-limit if it is set."
           cause: "store_full; 'raftctl why --explain store_full' explains it"
 
       - alert: RaftdSlowReads
@@ -272,8 +272,16 @@ groups:
           next: "Run 'raftctl why' to see the client, its prefix and the next step."
           cause: "requests_refused; 'raftctl why --explain requests_refused' explains it"
       - alert: RaftdAlarm
-        expr: raftd_alarm{code!~"store_full|no_space"} == 1
+        expr: raftd_alarm_severe{code!~"store_full|no_space|rolled_back|copy_stopped"} == 1
         labels: {severity: page, why: alarm}
+        annotations:
+          summary: "Active alarm on {{ $labels.instance }}: {{ $labels.code }}"
+          next: "Run 'raftctl status' to see the details and the next step."
+          cause: "alarm; 'raftctl why --explain alarm' explains it"
+      # The member still serves all requests, and the fault is often another's.
+      - alert: RaftdAlarmWarning
+        expr: raftd_alarm == 1 unless raftd_alarm_severe == 1
+        labels: {severity: warning, why: alarm}
         annotations:
           summary: "Active alarm on {{ $labels.instance }}: {{ $labels.code }}"
           next: "Run 'raftctl status' to see the details and the next step."

@@ -154,7 +154,7 @@ securityContext:
   allowPrivilegeEscalation: false
   capabilities: {drop: [ALL]}
 
-# Further flags of 'raftd etcd', such as [--auto-compaction-retention=1h].
+# Further flags of 'raftd etcd', such as [--auto-compaction-retention=1h]. The chart's own retention is 10m.
 extraArgs: []
 extraEnv: []
 extraVolumes: []

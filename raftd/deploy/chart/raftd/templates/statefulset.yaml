@@ -86,6 +86,10 @@ spec:
             {{- if include "raftd.followUrls" . }}
             {{- include "raftd.followArgs" . | indent 12 }}
             {{- end }}
+            {{- /* Without a retention, the history would fill the store. */}}
+            {{- if not (toJson (list .Values.extraArgs .Values.extraEnv) | regexMatch "(?i)auto.compaction.(retention|mode)") }}
+            - --auto-compaction-retention=10m
+            {{- end }}
             {{- range .Values.extraArgs }}
             - {{ quote . }}
             {{- end }}

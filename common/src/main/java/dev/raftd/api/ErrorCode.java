@@ -70,6 +70,8 @@ public enum ErrorCode {
     SNAPSHOT_REPLACED(503, "retry"),
     STATE_DIFFERS(503, "use another member, and replace this one"),
     DIRECTORY_LOST(503, "use another member; do not stop this one before you have run 'raftctl why', because it may have the only copy"),
+    ROLLED_BACK(503, "run 'raftctl why' to restore the lost writes, or accept their loss with 'raftctl backup clear-alarm'"),
+    COPY_STOPPED(503, "use the source, or see 'raftctl follow status'; a serializable read (raftctl: --serializable) returns the old data"),
     CORRUPT_ALARM(503, "run 'raftctl why'; if a copy has replaced this cluster, use that copy, and leave the alarm active"),
     TRANSFER_FAILED(503, "choose an up-to-date voter; 'raftctl status' shows the match index of each"),
     ARCHIVE_UNREADABLE(503, "check the archive with 'raftctl status' and 'raftctl backup verify'"),
@@ -77,7 +79,7 @@ public enum ErrorCode {
             "see 'raftctl follow status'; if the source is down, a serializable read (raftctl: --serializable) returns the copy's data"),
     UPGRADE_PENDING(503, "start all members, and upgrade those that run an earlier release; 'raftctl status' shows them"),
     NO_SPACE(507, "free disk space on the member"),
-    STORE_FULL(507, "delete keys, or on all members raise --quota for the data, or set a larger heap for the index");
+    STORE_FULL(507, "delete keys and compact, or on all members raise --quota for the data, or set a larger heap for the index");
 
     /// @deprecated Use [#MEMBER_REMOVED].
     @Deprecated

@@ -18,7 +18,7 @@ public final class StoreTally {
     /// The format of release 77fb2349.
     private static final int OLDEST_FORMAT = 2;
     private static final int OLDEST_KEY_RECORD = 2;
-    private static final int NEWEST_FORMAT = 9;
+    private static final int NEWEST_FORMAT = 10;
     private static final int HEADER_BYTES_MAX = 32;
 
     private final byte[] header = new byte[HEADER_BYTES_MAX];

@@ -9,6 +9,7 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.OlderSentences;
 import dev.raftd.condition.MemberCondition.CloneSeen;
 import dev.raftd.condition.MemberCondition.ConnectionLimit;
+import dev.raftd.condition.MemberCondition.CopyStopped;
 import dev.raftd.condition.MemberCondition.DirectoryLost;
 import dev.raftd.condition.MemberCondition.DiskFull;
 import dev.raftd.condition.MemberCondition.Diverged;
@@ -19,6 +20,7 @@ import dev.raftd.condition.MemberCondition.InvalidMessage;
 import dev.raftd.condition.MemberCondition.Moved;
 import dev.raftd.condition.MemberCondition.Removed;
 import dev.raftd.condition.MemberCondition.Replacement;
+import dev.raftd.condition.MemberCondition.RolledBack;
 import dev.raftd.condition.MemberCondition.SecondCluster;
 import dev.raftd.condition.MemberCondition.Stopping;
 import dev.raftd.condition.MemberCondition.StoreFull;
@@ -73,15 +75,21 @@ public final class AlarmText {
                     ? "compare the contents with 'raftctl get --serializable', and replace the members that are wrong"
                     : steps(differ.replacement()));
             case FoundedTwice(long witness, String dataDir) -> new Text(
-                    self + " has founded a second cluster: " + MemberIds.member(witness) + " knows it with another directory",
+                    self + " has founded a second cluster: " + (witness == 0 ? "a peer" : MemberIds.member(witness))
+                            + " knows it with another directory",
                     "stop it, and start it with its original directory; if that is lost, run 'raftctl members replace' against the other "
-                            + "members, and before it joins them: raftd recover set-aside " + quoted(dataDir));
+                            + "members, and before it joins them: raftd recover set-aside " + quoted(dataDir)
+                            + " ; to give up the earlier data instead, stop the earlier members, delete "
+                            + quoted(dataDir + "/wal/founded-twice") + ", and restart it");
+            case RolledBack _ -> new Text(refusal(condition), ErrorCode.ROLLED_BACK.next());
+            case CopyStopped _ -> new Text(refusal(condition), "run 'raftctl follow status' to see the reason and the next step");
             case SecondCluster(long witness) -> new Text(
                     "two clusters have this one's id: " + MemberIds.member(witness) + " has another history than " + self,
                     SECOND_CLUSTER_NEXT);
             case DirectoryLost(String finding, String clientUrl) -> new Text(
                     self + " has lost its data directory, and refuses writes: " + finding,
-                    "do not stop it before you have saved its store: raftctl snapshot save rescue.snap -e " + quoted(clientUrl)
+                    "do not stop it before you have saved its store: raftctl snapshot save rescue.snap --serializable -e "
+                            + quoted(clientUrl)
                             + " ; then see 'raftctl why --explain directory_lost'");
             case Moved(String storedUrl, String actualUrl, String dataDir, boolean confirmed) -> new Text(
                     self + " has moved: its peer URL " + actualUrl + " differs from the stored one, " + storedUrl
@@ -100,7 +108,7 @@ public final class AlarmText {
             case InvalidMessage(long sender, String message, String finding, boolean ahead) when ahead -> new Text(
                     MemberIds.member(sender) + " has entries that its leader lacks: " + finding,
                     "the other members may have been rolled back, so keep its data; stop the clients, and save the store of each member with "
-                            + "'raftctl snapshot save FILE -e URL' before you replace one");
+                            + "'raftctl snapshot save FILE --serializable -e URL' before you replace one");
             case InvalidMessage(long sender, String message, String finding, _) -> new Text(
                     MemberIds.member(sender) + " sent a " + message + " that a correct member never sends: " + finding,
                     "run the same version of raftd on all members; if it recurs, check the memory of " + MemberIds.member(sender));
@@ -116,7 +124,7 @@ public final class AlarmText {
         String alarm = "the NOSPACE alarm is active, so puts are rejected";
         return switch (full.reason()) {
             case QUOTA -> new Text("the store has reached its quota of " + full.limitBytes() + " bytes, so puts are rejected",
-                    "delete keys, or raise --quota on all members; a disk needs six times that space");
+                    "delete keys and compact, or raise --quota on all members; a disk needs six times that space");
             case INDEX ->
                 new Text("the index of the store has " + full.usedBytes() + " bytes, which is too close to its limit in the heap of "
                         + full.limitBytes() + ", so puts are rejected", INDEX_FULL_NEXT);
@@ -143,9 +151,14 @@ public final class AlarmText {
             return "this member was removed from the cluster" + (urls.isEmpty() ? "" : "; use another member: " + String.join(", ", urls));
         }
         return switch (Effects.of(condition).service) {
+            case OUTDATED -> condition instanceof RolledBack(String timeline)
+                    ? "the cluster was rolled back, and lacks acknowledged writes that timeline " + timeline
+                            + " of its archive holds, so it serves only serializable reads"
+                    : "this copy has stopped following its source, so it serves only serializable reads";
             case WRONG_STORE -> "the store of this member differs from that of the majority";
             case RESCUE ->
-                "the data directory of this member is gone or is another one, so it serves only snapshots and serializable reads";
+                "the data directory of this member is gone or is another one, so it serves only serializable reads and snapshots "
+                        + "(raftctl: --serializable)";
             case ADMITTED, NOTHING -> "this member is shutting down";
             case ALL, NO_PUTS, NO_WRITES -> throw new IllegalArgumentException(condition + " does not refuse all requests");
         };

@@ -11,11 +11,13 @@ import java.util.stream.Stream;
 /// as an alarm's kind.
 public enum Effects {
     DIVERGED("state_differs", Service.WRONG_STORE, Role.LEADS_LAST, Etcd.CORRUPT, Severity.MEMBER, End.VERDICT),
-    FOUNDED_TWICE("state_differs", Service.WRONG_STORE, Role.LEADS_LAST, Etcd.CORRUPT, Severity.MEMBER, End.QUIET),
+    FOUNDED_TWICE("state_differs", Service.WRONG_STORE, Role.LEADS_LAST, Etcd.CORRUPT, Severity.MEMBER, End.VERDICT),
     REMOVED("member_removed", Service.NOTHING, Role.USUAL, Etcd.NOTHING, Severity.MEMBER, End.EXIT),
     STOPPED("shutting_down", Service.NOTHING, Role.USUAL, Etcd.NOTHING, Severity.MEMBER, End.EXIT),
     DRAINING("shutting_down", Service.ADMITTED, Role.USUAL, Etcd.NOTHING, Severity.MEMBER, End.EXIT),
     DIRECTORY_LOST("directory_lost", Service.RESCUE, Role.WITHDRAWN, Etcd.ERROR, Severity.MEMBER, End.CAUSE),
+    ROLLED_BACK("rolled_back", Service.OUTDATED, Role.USUAL, Etcd.ERROR, Severity.CLUSTER, End.CAUSE),
+    COPY_STOPPED("copy_stopped", Service.OUTDATED, Role.USUAL, Etcd.ERROR, Severity.CLUSTER, End.CAUSE),
     DISK_FULL("no_space", Service.NO_WRITES, Role.HANDS_OVER, Etcd.NOSPACE, Severity.MEMBER, End.CAUSE),
     FENCED("corrupt_alarm", Service.NO_WRITES, Role.USUAL, Etcd.ERROR, Severity.CLUSTER, End.CAUSE),
     STORE_FULL("store_full", Service.NO_PUTS, Role.USUAL, Etcd.NOSPACE, Severity.CLUSTER, End.CAUSE),
@@ -37,6 +39,8 @@ public enum Effects {
         ALL,
         NO_PUTS,
         NO_WRITES,
+        /// Administration, and the reads and snapshots that are serializable. It ends watches, and fails `/health` and `/readyz`.
+        OUTDATED,
         /// Snapshots and serializable reads.
         RESCUE,
         /// Only the requests that it has already admitted.
@@ -117,6 +121,8 @@ public enum Effects {
             case MemberCondition.Removed _ -> REMOVED;
             case MemberCondition.Stopping stopping -> stopping.draining() ? DRAINING : STOPPED;
             case MemberCondition.DirectoryLost _ -> DIRECTORY_LOST;
+            case MemberCondition.RolledBack _ -> ROLLED_BACK;
+            case MemberCondition.CopyStopped _ -> COPY_STOPPED;
             case MemberCondition.DiskFull _ -> DISK_FULL;
             case MemberCondition.Fenced _ -> FENCED;
             case MemberCondition.StoreFull _ -> STORE_FULL;
@@ -157,7 +163,11 @@ public enum Effects {
         return service.compareTo(Service.RESCUE) >= 0;
     }
 
-    /// Only for a row that [#refuses].
+    public boolean isOutdated() {
+        return service == Service.OUTDATED;
+    }
+
+    /// Only for a row that [#refuses] or [#isOutdated].
     public ErrorCode error() {
         return ErrorCode.valueOf(code.toUpperCase(Locale.ROOT));
     }

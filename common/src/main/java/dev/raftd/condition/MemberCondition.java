@@ -36,6 +36,12 @@ public sealed interface MemberCondition {
     /// @param minority empty if no majority agrees
     record StoresDiffer(String finding, List<Long> minority, @Nullable Replacement replacement) implements MemberCondition {}
 
+    /// @param timeline has acknowledged writes that the store lacks
+    record RolledBack(String timeline) implements MemberCondition {}
+
+    record CopyStopped(long revision) implements MemberCondition {}
+
+    /// @param witness 0 if the stored verdict does not name it
     record FoundedTwice(long witness, String dataDir) implements MemberCondition {}
 
     record SecondCluster(long witness) implements MemberCondition {}

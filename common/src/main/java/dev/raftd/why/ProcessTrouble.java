@@ -249,8 +249,14 @@ final class ProcessTrouble {
         if (e == null) {
             return List.of();
         }
-        return alarmsOf(e).filter(alarm -> Effects.of(alarm) != Effects.DISK_FULL && !PlaceTrouble.covers(alarm))
-                .map(alarm -> cause(e, alarm)).toList();
+        return alarmsOf(e).filter(alarm -> !hasOwnCause(e, alarm)).map(alarm -> cause(e, alarm)).toList();
+    }
+
+    private static boolean hasOwnCause(Evidence e, Alarm alarm) {
+        Effects row = Effects.of(alarm);
+        boolean hasBackup = e.status() != null && e.status().backup() != null;
+        return row == Effects.DISK_FULL || row == Effects.COPY_STOPPED || (row == Effects.ROLLED_BACK && hasBackup)
+                || PlaceTrouble.covers(alarm);
     }
 
     static Stream<Alarm> alarmsOf(Evidence e) {

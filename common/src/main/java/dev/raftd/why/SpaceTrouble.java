@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Names the prefix and the client behind a store that fills or is full, and behind a mass expiry of leases.
 final class SpaceTrouble {
-    private static final int ALMOST_FULL_PERCENT = 90;
-    /// The room that a large store has left at [#ALMOST_FULL_PERCENT]. A small store rejects puts earlier.
-    private static final int ALMOST_FULL_ROOM_PERCENT = 8;
+    /// The room that a large store has left at 80 % of a limit. A small store rejects puts earlier.
+    private static final int STORE_ROOM_PERCENT_MIN = 18;
+    private static final int DISK_ROOM_PERCENT_MIN = 10;
     /// A prefix with a smaller share of the size or of the growth is not blamed.
     private static final int BLAMED_PERCENT = 25;
     /// For growth of up to this period, the requests of the last seconds tell more than those of the last hour.
@@ -66,8 +66,9 @@ final class SpaceTrouble {
             // otherwise, only an alarm that was not cleared rejects the puts, and no prefix is to blame
             return use.percent() >= 50;
         }
-        return trend.forecast().fullInMillis() >= 0 || use.percent() >= ALMOST_FULL_PERCENT
-                || (use.limitBytes() > 0 && 100 * trend.forecast().roomBytes() <= ALMOST_FULL_ROOM_PERCENT * use.limitBytes());
+        int roomPercentMin = trend.forecast().limit().equals(Capacity.DISK) ? DISK_ROOM_PERCENT_MIN : STORE_ROOM_PERCENT_MIN;
+        return trend.forecast().fullInMillis() >= 0
+                || (use.limitBytes() > 0 && 100 * trend.forecast().roomBytes() <= roomPercentMin * use.limitBytes());
     }
 
     private static LimitUse use(SpaceTrend trend) {

@@ -21,6 +21,8 @@ class AlarmTableTest {
             case DIVERGED -> "[this store differs](#when-members-disagree)";
             case FOUNDED_TWICE -> "[founded a second cluster](membership.md#no-second-cluster)";
             case DIRECTORY_LOST -> "[directory gone](#a-running-member-loses-its-directory)";
+            case ROLLED_BACK -> "[acknowledged writes are missing](archive.md#timelines)";
+            case COPY_STOPPED -> "[a copy no longer follows](copy.md)";
             case DISK_FULL -> "[disk full](#disks)";
             case FENCED -> "CORRUPT is active; critical";
             case STORE_FULL -> "[quota or index limit](capacity.md#size-of-the-store); critical";
@@ -42,7 +44,7 @@ class AlarmTableTest {
             case ALL -> "";
             case NO_PUTS -> "puts";
             case NO_WRITES -> "writes";
-            case RESCUE -> "writes, linearizable reads";
+            case OUTDATED, RESCUE -> "writes, linearizable reads";
             case ADMITTED, NOTHING, WRONG_STORE -> "everything";
         };
         String leads = switch (row.role) {

@@ -72,9 +72,9 @@ record ComponentConfigs(MemberConfig config, MemoryPlan plan, long clusterId) {
     private ReplicaConfig.StoreLimits storeLimits() {
         StorageConfig.RetentionConfig history = config.storage().history();
         StorageConfig.StoreSize size = config.storage().size();
-        return new ReplicaConfig.StoreLimits(history.time().toMillis(), history.revisions(), history.oldBytesMax(),
+        return new ReplicaConfig.StoreLimits(history.time().toMillis(), history.revisions(), history.isDefault(),
                 size.quotaBytes(),
-                size.raisesAlarm() ? ReplicaConfig.FullStore.ALARM : ReplicaConfig.FullStore.COMPACT,
+                size.raisesAlarm() ? ReplicaConfig.FullStore.ALARM : ReplicaConfig.FullStore.REFUSE,
                 ReplicaConfig.ValueSettings.of(size.indexBytesMax(), plan.bytes(MemoryPlan.Share.VALUE_CACHE)));
     }
 

@@ -101,7 +101,8 @@ public final class Raftd implements StartHost.Attempt {
         RecordingWriter recordings = recordings();
         ComponentConfigs configs = new ComponentConfigs(config, config.memoryPlan(), identity.clusterId());
         ServiceManager.status("reading the data in " + path);
-        OwnedDirectory owned = new OwnedDirectory(config.storage().fsync() ? RealDisk.open(path) : RealDisk.openUnsynced(path));
+        Path given = config.storage().dataDirAsGiven();
+        OwnedDirectory owned = new OwnedDirectory(config.storage().fsync() ? RealDisk.open(given) : RealDisk.openUnsynced(given));
         AuditLog audit = started.add(AuditLog.open(config.security().audit()));
         DataDir dir = started.add(DataDir.open(owned.disk(), identity));
         boolean isNew = dir.isNew();

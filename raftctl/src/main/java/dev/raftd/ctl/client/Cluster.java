@@ -555,11 +555,21 @@ public final class Cluster {
         return send(unrepeatableWrite("DELETE", new RequestTarget(Paths.LEASES).segment(id).toString(), null, RevisionResponse.class));
     }
 
-    /// Downloads a snapshot of everything that the connected member has applied.
+    /// Downloads a snapshot with every write that has been acknowledged.
     ///
-    /// @param part the part received so far; the download resumes after it if the member still has that snapshot
-    public Download snapshot(Download.@Nullable DownloadedPart part) throws RequestException {
-        return open(endpoint -> transport.download(endpoint, Paths.SNAPSHOT, part, snapshotTimeout(endpoint)));
+    /// @param serializable whether what the connected member has applied is enough
+    /// @param part         the part received so far; the download resumes after it if the member still has that snapshot
+    public Download snapshot(boolean serializable, Download.@Nullable DownloadedPart part) throws RequestException {
+        String target = serializable ? new RequestTarget(Paths.SNAPSHOT).parameter("serializable", true).toString() : Paths.SNAPSHOT;
+        try {
+            return open(endpoint -> transport.download(endpoint, target, part, snapshotTimeout(endpoint)));
+        } catch (RequestException e) {
+            // a member of 0.6.0 rejects the parameter, and serves only such snapshots
+            if (serializable && e.is(ErrorCode.INVALID_ARGUMENT)) {
+                return snapshot(false, part);
+            }
+            throw e;
+        }
     }
 
     /// The member writes and verifies the whole snapshot before it sends the first byte, so the time for that grows with its store.

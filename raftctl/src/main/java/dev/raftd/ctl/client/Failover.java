@@ -22,7 +22,7 @@ final class Failover {
             .of(ErrorCode.NO_LEADER, ErrorCode.LEADER_URL_UNKNOWN, ErrorCode.LEADER_UNREACHABLE, ErrorCode.NO_QUORUM,
                     ErrorCode.LEADER_CHANGED, ErrorCode.SHUTTING_DOWN,
                     ErrorCode.MEMBER_REMOVED, ErrorCode.STATE_DIFFERS, ErrorCode.DIRECTORY_LOST, ErrorCode.NO_SPACE,
-                    ErrorCode.TOO_MANY_CONNECTIONS,
+                    ErrorCode.TOO_MANY_CONNECTIONS, ErrorCode.ROLLED_BACK, ErrorCode.COPY_STOPPED,
                     ErrorCode.TIMEOUT)
             .map(ErrorCode::toString).collect(Collectors.toUnmodifiableSet());
     private static final String READ_FIRST = "read before you write again";

@@ -1,6 +1,7 @@
 package dev.raftd.ctl.client;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.WatchFrame;
 import dev.raftd.ctl.client.RequestException.RequestFailure;
 import java.util.concurrent.TimeUnit;
@@ -101,7 +102,8 @@ public final class KeyWatch implements AutoCloseable {
     }
 
     private static boolean isTemporary(RequestException e) {
-        return e.kind() == RequestFailure.UNREACHABLE || e.problem().status() >= SERVER_ERROR;
+        boolean needsOperator = e.is(ErrorCode.ROLLED_BACK) || e.is(ErrorCode.COPY_STOPPED);
+        return e.kind() == RequestFailure.UNREACHABLE || (e.problem().status() >= SERVER_ERROR && !needsOperator);
     }
 
     @Override

@@ -87,7 +87,8 @@ final class BackupCommand implements Configured {
     }
 
     @Command(name = "clear-alarm", description = {"Accepts the loss of writes by a rollback, and clears the alarm rolled_back.",
-            "Changes no key, and leaves those writes in the archive."})
+            "The cluster then serves requests again. Its revision jumps beyond the lost ones and is compacted, so that watchers read their "
+                    + "keys again. No key changes, and the lost writes stay in the archive."})
     private record ClearAlarm(Invocation invocation) implements Callable<Integer> {
         @Override
         public Integer call() throws CommandException, RequestException {

@@ -9,12 +9,14 @@ import java.io.InputStream;
 /// A snapshot download for a reader that cannot start again. It resumes after a broken connection if the same snapshot still exists.
 final class DownloadStream extends InputStream {
     private final Cluster cluster;
+    private final boolean serializable;
     private Download download;
     private long offset;
 
-    DownloadStream(Cluster cluster) throws RequestException {
+    DownloadStream(Cluster cluster, boolean serializable) throws RequestException {
+        this.serializable = serializable;
         this.cluster = cluster;
-        download = cluster.snapshot(null);
+        download = cluster.snapshot(serializable, null);
     }
 
     @Override
@@ -41,7 +43,7 @@ final class DownloadStream extends InputStream {
 
     private boolean resume() throws IOException {
         try {
-            Download rest = cluster.snapshot(download.part());
+            Download rest = cluster.snapshot(serializable, download.part());
             download.close();
             download = rest;
             return rest.fromBytes() == offset;

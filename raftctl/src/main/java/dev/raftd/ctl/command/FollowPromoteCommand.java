@@ -27,7 +27,7 @@ final class FollowPromoteCommand implements Callable<Integer> {
     private boolean force;
 
     @Option(names = "--bump-revision", paramLabel = "N", description = "Advance the revision by N beyond the last known one of the source "
-            + "(default: 1000000). N must exceed the number of writes that the source accepted after the last contact.")
+            + "(default: 1000000000). N must exceed the number of writes that the source accepted after the last contact.")
     private @Nullable Long bumpRevision;
 
     /// @param revision       the revision after the promotion

@@ -2,7 +2,6 @@ package dev.raftd.ctl.command;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.raftd.api.Bytes;
-import dev.raftd.api.Capacity;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.Problem;
@@ -30,8 +29,9 @@ import picocli.CommandLine.Option;
         "Reads the store's history or, if that is compacted, the archive of --backup-to. Shows what would be created, changed and "
                 + "deleted, and asks for confirmation.",
         "A key that changes after this preview is left as it is and reported; the exit status is then 5.",
-        "After an interruption, run the command that it prints: a time such as 10m means another moment by then."}, footer = {"",
-                "Example: raftctl revert --prefix config/ --to 10m"})
+        "After an interruption, run the command that it prints: a time such as 10m means another moment by then. The plan is kept in "
+                + "~/.local/state/raftctl until the end, so that command also works once the revision is compacted."}, footer = {"",
+                        "Example: raftctl revert --prefix config/ --to 10m"})
 final class RevertCommand implements Callable<Integer> {
     /// The number of keys that a preview lists before its question.
     private static final int PREVIEW_KEYS = 50;
@@ -85,7 +85,7 @@ final class RevertCommand implements Callable<Integer> {
 
     private record PlannedCounts(long create, long change, long delete, long skip) {}
 
-    /// @param source   `history` or `archive`
+    /// @param source   `history`, `plan` or `archive`
     /// @param revision the store's revision after the last write; 0 without writes
     /// @param command  makes the changes that remain; null if there are none
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -163,10 +163,12 @@ final class RevertCommand implements Callable<Integer> {
             Cluster cluster = invocation.cluster();
             Bytes keys = Bytes.utf8(prefix);
             RevertPlanner planner = new RevertPlanner(cluster, deletedOnly, detachEndedLeases, progress);
+            KeptPlan kept = KeptPlan.of(invocation.session().environment(),
+                    List.of(cluster.members().clusterId(), prefix, Long.toString(revision), Boolean.toString(deletedOnly)));
             RequestException compacted;
             try (RevertPlan plan = new RevertPlan(); KeyCursor past = KeyCursor.of(cluster, KeySelection.of(keys).at(revision))) {
                 planner.compare(keys, past, plan);
-                return run(plan, revision, "history", progress);
+                return run(plan, kept, revision, "history", progress);
             } catch (RequestException e) {
                 if (hasPreviewed || !e.is(ErrorCode.REVISION_COMPACTED)) {
                     throw e;
@@ -174,19 +176,23 @@ final class RevertCommand implements Callable<Integer> {
                 compacted = e;
             }
             try (RevertPlan plan = new RevertPlan()) {
+                if (kept.exists()) {
+                    planner.resume(keys, kept, plan);
+                    return run(plan, kept, revision, "plan", progress);
+                }
                 try (KeyCursor past = new ArchiveClient(cluster, progress::update).keys(keys, revision)) {
                     planner.compare(keys, past, plan);
                 } catch (RequestException e) {
                     throw Moment.withoutArchive(e, compacted);
                 }
-                return run(plan, revision, "archive", progress);
+                return run(plan, kept, revision, "archive", progress);
             }
         } catch (IOException e) {
             throw FileDownload.ioError("cannot use a temporary file in " + System.getProperty("java.io.tmpdir"), e);
         }
     }
 
-    private int run(RevertPlan plan, long revision, String source, ProgressLine progress)
+    private int run(RevertPlan plan, KeptPlan kept, long revision, String source, ProgressLine progress)
             throws CommandException, RequestException, IOException {
         progress.close();
         preview(plan, revision, source);
@@ -195,16 +201,15 @@ final class RevertCommand implements Callable<Integer> {
             progress.close();
             reportLeft(key, reason);
         });
-        if (source.equals("history") && plan.isLarge() && !invocation.isJson() && mayCauseCompaction(plan)) {
-            invocation.session().err()
-                    .message("warning: the store may compact revision " + revision + " to make room for these keys, and an "
-                            + "interrupted revert could then continue only from the archive; run 'raftctl snapshot save FILE' first");
-        }
         boolean writes = !dryRun && plan.writes() > 0;
         if (writes) {
             confirm(plan);
+            keep(plan, kept);
             hasStartedWriting = true;
             write(plan, writer, progress);
+        }
+        if (!dryRun && writer.left() == 0) {
+            kept.delete();
         }
         PlannedCounts planned = new PlannedCounts(plan.count(Effect.CREATE), plan.count(Effect.CHANGE), plan.count(Effect.DELETE),
                 plan.count(Effect.SKIP));
@@ -216,21 +221,20 @@ final class RevertCommand implements Callable<Integer> {
                         : "nothing was changed"));
         if (remaining != null && !invocation.isJson()) {
             invocation.session().err()
-                    .message((dryRun ? "to make these changes" : "to revert the keys that were left") + ", run: " + remaining);
+                    .message((dryRun
+                            ? "to make these changes"
+                            : "the plan stays in " + kept.file() + "; to revert the keys that were left") + ", run: " + remaining);
         }
         return writer.left() == 0 ? ExitCode.OK : ExitCode.COMPARE_FAILED;
     }
 
-    /// True if the member does not report its limits.
-    private boolean mayCauseCompaction(RevertPlan plan) throws CommandException, RequestException {
+    private static void keep(RevertPlan plan, KeptPlan kept) throws CommandException {
         try {
-            Capacity capacity = invocation.cluster().status().capacity();
-            return capacity == null || plan.mayCauseCompaction(capacity);
-        } catch (RequestException e) {
-            if (e.kind() == RequestException.RequestFailure.INTERRUPTED) {
-                throw e;
-            }
-            return true;
+            kept.save(plan);
+        } catch (IOException e) {
+            throw new CommandException(ExitCode.IO_ERROR, "io",
+                    "nothing was changed, because the plan cannot be kept in " + kept.file() + ": " + e.getMessage(),
+                    "set XDG_STATE_HOME to a directory of your own that has room for the keys");
         }
     }
 

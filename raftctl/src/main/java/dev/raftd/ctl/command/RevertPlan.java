@@ -1,7 +1,6 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.api.Bytes;
-import dev.raftd.api.Capacity;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.system.PrivateFiles;
 import java.io.BufferedInputStream;
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -21,12 +21,7 @@ import java.util.Set;
 /// The writes that put keys back, in key order. They are kept in a temporary file, so their number and size are not limited by the heap.
 /// The file is readable only by its owner, and has no name once it is open. Confined to one thread.
 final class RevertPlan implements AutoCloseable {
-    /// How a member counts a version; see `docs/reference/capacity.md`.
-    private static final int VERSION_BYTES = 88;
-    private static final int INDEXED_VALUE_BYTES_MAX = 256;
-    private static final int VALUE_PLACE_BYTES = 24;
-    /// A smaller plan is written at once.
-    private static final int LARGE_BYTES = 256 << 10;
+    private static final int FORMAT = 1;
 
     /// What happens to a key.
     enum Effect {
@@ -55,14 +50,12 @@ final class RevertPlan implements AutoCloseable {
     }
 
     interface StepVisitor {
-        void visit(Step step) throws RequestException;
+        void visit(Step step) throws RequestException, IOException;
     }
 
     private final FileChannel file;
     private final DataOutputStream out;
     private final Map<Effect, Long> counts = new EnumMap<>(Effect.class);
-    private long storeBytes;
-    private long indexBytes;
 
     RevertPlan() throws IOException {
         file = PrivateFiles.open(Files.createTempFile("raftctl-revert", null),
@@ -77,24 +70,28 @@ final class RevertPlan implements AutoCloseable {
         write(step.value);
         out.writeLong(step.lease);
         out.writeLong(step.modRevision);
-        if (step.effect == Effect.CREATE || step.effect == Effect.CHANGE) {
-            int valueBytes = step.value.size();
-            storeBytes += VERSION_BYTES + step.key.size() + valueBytes;
-            indexBytes += VERSION_BYTES + step.key.size() + (valueBytes > INDEXED_VALUE_BYTES_MAX ? VALUE_PLACE_BYTES : valueBytes);
+    }
+
+    /// Copies the plan durably to a new file. No step may be added afterwards.
+    void saveTo(Path path) throws IOException {
+        try (FileChannel copy = PrivateFiles.open(path, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE))) {
+            out.flush();
+            DataOutputStream head = new DataOutputStream(Channels.newOutputStream(copy));
+            head.writeInt(FORMAT);
+            head.writeLong(size());
+            Channels.newInputStream(file.position(0)).transferTo(head);
+            copy.force(true);
         }
     }
 
-    boolean isLarge() {
-        return storeBytes >= LARGE_BYTES;
-    }
-
-    /// Whether the leader may have to compact to make room for these writes. The smallest stores do that at two thirds of a limit.
-    boolean mayCauseCompaction(Capacity capacity) {
-        return nears(capacity.quota(), storeBytes) || nears(capacity.index(), indexBytes);
-    }
-
-    private static boolean nears(Capacity.LimitUse use, long addedBytes) {
-        return use.limitBytes() > 0 && use.usedBytes() + addedBytes > use.limitBytes() / 3 * 2;
+    /// Visits the steps in a file of [#saveTo].
+    static void forEachIn(Path path, StepVisitor visitor) throws IOException, RequestException {
+        try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(path)))) {
+            if (in.readInt() != FORMAT) {
+                throw new IOException(path + " has an unknown format");
+            }
+            visit(in, in.readLong(), visitor);
+        }
     }
 
     private void write(Bytes bytes) throws IOException {
@@ -113,8 +110,15 @@ final class RevertPlan implements AutoCloseable {
     /// Visits the first steps. No step may be added afterwards.
     void forEach(long limit, StepVisitor visitor) throws IOException, RequestException {
         out.flush();
-        DataInputStream in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0))));
-        for (long left = Math.min(limit, writes() + count(Effect.SKIP)); left > 0; left--) {
+        visit(new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0)))), Math.min(limit, size()), visitor);
+    }
+
+    private long size() {
+        return writes() + count(Effect.SKIP);
+    }
+
+    private static void visit(DataInputStream in, long steps, StepVisitor visitor) throws IOException, RequestException {
+        for (long left = steps; left > 0; left--) {
             visitor.visit(new Step(Effect.valueOf(in.readUTF()), read(in), read(in), in.readLong(), in.readLong()));
         }
     }

@@ -12,6 +12,7 @@ import dev.raftd.ctl.command.RevertPlan.Step;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// Compares the keys of an earlier revision with the current ones.
@@ -41,7 +42,7 @@ final class RevertPlanner {
             for (long count = 0; then != null || now != null; count++) {
                 int order = then == null ? 1 : now == null ? -1 : then.key().compareTo(now.key());
                 if (then != null && order <= 0) {
-                    putBack(then, order == 0 ? now : null, plan);
+                    putBack(then.key(), then.value(), then.lease(), order == 0 ? now : null, plan);
                     then = past.next();
                 } else if (now != null && !deletedOnly) {
                     plan.add(new Step(Effect.DELETE, now.key(), Bytes.EMPTY, 0, now.modRevision()));
@@ -55,21 +56,40 @@ final class RevertPlanner {
         }
     }
 
-    private void putBack(KeyValue then, @Nullable KeyValue now, RevertPlan plan) throws RequestException, IOException {
-        boolean hasSameValue = now != null && now.value().equals(then.value());
+    /// Adds a step for each key of an earlier plan that still differs.
+    void resume(Bytes prefix, KeptPlan kept, RevertPlan plan) throws RequestException, IOException {
+        try (KeyCursor present = KeyCursor.of(cluster, KeySelection.of(prefix))) {
+            AtomicReference<@Nullable KeyValue> next = new AtomicReference<>(present.next());
+            RevertPlan.forEachIn(kept.file(), step -> {
+                KeyValue now = next.get();
+                while (now != null && now.key().compareTo(step.key()) < 0) {
+                    now = present.next();
+                }
+                next.set(now);
+                now = now != null && now.key().equals(step.key()) ? now : null;
+                if (step.effect() != Effect.DELETE) {
+                    putBack(step.key(), step.value(), step.lease(), now, plan);
+                } else if (now != null) {
+                    plan.add(new Step(Effect.DELETE, now.key(), Bytes.EMPTY, 0, now.modRevision()));
+                }
+            });
+        }
+    }
+
+    private void putBack(Bytes key, Bytes value, long lease, @Nullable KeyValue now, RevertPlan plan) throws RequestException, IOException {
+        boolean hasSameValue = now != null && now.value().equals(value);
         long currentLease = now == null ? 0 : now.lease();
-        if ((deletedOnly && now != null) || (hasSameValue && currentLease == then.lease())) {
+        if ((deletedOnly && now != null) || (hasSameValue && currentLease == lease)) {
             return;
         }
-        Step step = new Step(now == null ? Effect.CREATE : Effect.CHANGE, then.key(), then.value(), then.lease(),
-                now == null ? 0 : now.modRevision());
-        if (then.lease() == 0 || exists(then.lease())) {
+        Step step = new Step(now == null ? Effect.CREATE : Effect.CHANGE, key, value, lease, now == null ? 0 : now.modRevision());
+        if (lease == 0 || exists(lease)) {
             plan.add(step);
         } else if (hasSameValue && currentLease == 0) {
             // an earlier revert has put the key back without its lease
             return;
         } else {
-            plan.add(detachEndedLeases ? step.withoutLease() : new Step(Effect.SKIP, then.key(), Bytes.EMPTY, then.lease(), 0));
+            plan.add(detachEndedLeases ? step.withoutLease() : new Step(Effect.SKIP, key, value, lease, 0));
         }
     }
 

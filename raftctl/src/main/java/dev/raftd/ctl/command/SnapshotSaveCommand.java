@@ -1,6 +1,5 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.view.SnapshotView;
 import java.io.IOException;
@@ -12,8 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "save", description = {
-        "Saves a backup of everything that the connected member has applied.",
-        "A follower may be slightly behind the leader.",
+        "Saves a backup with every write that was acknowledged before it began.",
         "Creates the file only when the snapshot is complete, verified and synced. An interrupted download "
                 + "resumes, or starts again if the member no longer has that snapshot."})
 final class SnapshotSaveCommand implements Callable<Integer> {
@@ -25,6 +23,10 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     @Option(names = "--force", description = "Replace an existing file.")
     private boolean force;
 
+    @Option(names = "--serializable", description = {
+            "Save what the connected member has applied, which may lack acknowledged writes. Needs no quorum."})
+    private boolean serializable;
+
     SnapshotSaveCommand(Invocation invocation) {
         this.invocation = invocation;
     }
@@ -34,13 +36,14 @@ final class SnapshotSaveCommand implements Callable<Integer> {
         if (FileArgument.isOutput(file)) {
             return invocation.showSaved(file, writeTo(FileArgument.binaryOutput(invocation.session())), SnapshotView::print);
         }
-        SnapshotView.SnapshotSummary saved = new FileDownload(invocation, file, force).save(Cluster::snapshot,
+        SnapshotView.SnapshotSummary saved = new FileDownload(invocation, file, force).save(
+                (cluster, part) -> cluster.snapshot(serializable, part),
                 (temporary, name) -> SnapshotVerifier.verify(temporary, name, invocation));
         return invocation.show(saved, SnapshotView::print);
     }
 
     private SnapshotView.SnapshotSummary writeTo(OutputStream out) throws CommandException, RequestException {
-        try (DownloadStream in = new DownloadStream(invocation.cluster())) {
+        try (DownloadStream in = new DownloadStream(invocation.cluster(), serializable)) {
             return new SnapshotVerifier(in, file, out).verify(_ -> {});
         } catch (IOException e) {
             if (e.getCause() instanceof RequestException failure) {

@@ -373,7 +373,7 @@ class ClusterTest {
         one.on("GET /v1/snapshot", slow(body)).on("GET /v1/record", slow(body));
         try (MemberConnections impatient = new MemberConnections(Duration.ofMillis(500), Duration.ofMillis(500))) {
             Cluster cluster = new Cluster(impatient, List.of(one.endpoint()), Duration.ofMillis(500));
-            assertThat(length(cluster.snapshot(null))).isEqualTo(body.length());
+            assertThat(length(cluster.snapshot(false, null))).isEqualTo(body.length());
             assertThat(length(cluster.recording())).isEqualTo(body.length());
         }
     }
@@ -386,7 +386,7 @@ class ClusterTest {
         one.text("GET /v1/status", 200, "application/json", status).on("GET /v1/snapshot", new MockResponse.Builder().code(200).body("xy")
                 .headersDelay(600, TimeUnit.MILLISECONDS).throttleBody(1, 1, TimeUnit.HOURS).build());
         try (MemberConnections impatient = new MemberConnections(Duration.ofMillis(200), Duration.ofMillis(200))) {
-            Download download = new Cluster(impatient, List.of(one.endpoint()), Duration.ofMinutes(1)).snapshot(null);
+            Download download = new Cluster(impatient, List.of(one.endpoint()), Duration.ofMinutes(1)).snapshot(false, null);
             assertThat(failure(() -> length(download)).problem().detail()).endsWith("nothing arrived for 200 ms");
         }
     }
@@ -397,7 +397,7 @@ class ClusterTest {
     void silentDownloadTimesOut() throws RequestException {
         one.on("GET /v1/snapshot", new MockResponse.Builder().code(200).body("xy").throttleBody(1, 1, TimeUnit.HOURS).build());
         try (MemberConnections impatient = new MemberConnections(Duration.ofMillis(200), Duration.ofMillis(200))) {
-            Download download = new Cluster(impatient, List.of(one.endpoint()), Duration.ofMinutes(1)).snapshot(null);
+            Download download = new Cluster(impatient, List.of(one.endpoint()), Duration.ofMinutes(1)).snapshot(false, null);
             assertThat(failure(() -> length(download)).problem().detail()).endsWith("broke after 1 of 2 bytes: nothing arrived for 200 ms");
         }
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
-import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.FakeMember;
 import dev.raftd.ctl.command.Ctl.Run;
 import dev.raftd.ctl.output.LineOutput;
@@ -145,7 +144,8 @@ class SnapshotCommandTest {
             Invocation invocation = new RootCommand(session, null).invocation();
             new FileDownload(invocation, file, false,
                     channel -> synced.add(channel.size() == SNAPSHOT.length ? "file, named: " + Files.exists(file) : "directory"))
-                    .save(Cluster::snapshot, (temporary, name) -> SnapshotVerifier.verify(temporary, name, invocation));
+                    .save((cluster, part) -> cluster.snapshot(false, part),
+                            (temporary, name) -> SnapshotVerifier.verify(temporary, name, invocation));
         }
         assertThat(synced).containsExactly("file, named: false", "directory");
         assertThat(file).exists();

@@ -15,11 +15,13 @@ import dev.raftd.server.gate.Gate;
 import dev.raftd.server.http.BadRequestException;
 import dev.raftd.server.http.ClientRequest;
 import dev.raftd.server.http.Exchange;
+import dev.raftd.server.http.LeaderProxy;
 import dev.raftd.server.http.Query;
 import dev.raftd.server.http.Route;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.memory.Budget;
 import dev.raftd.server.memory.SpareStore;
+import dev.raftd.server.net.ListenerRole;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
@@ -73,7 +75,7 @@ public final class ArchiveEndpoint {
         ArchiveEndpoint endpoint = new ArchiveEndpoint(gate, archive, times);
         return List.of(Route.get(Paths.BACKUP, "backup", Access.ROOT, endpoint::list),
                 Route.get(Paths.BACKUP_VERIFY, "backup_verify", Access.ROOT, endpoint::verify),
-                Route.delete(Paths.BACKUP_ALARM, "backup_clear_alarm", Access.ROOT, endpoint::clearAlarm),
+                Route.delete(Paths.BACKUP_ALARM, "backup_clear_alarm", Access.ROOT, endpoint::clearAlarm).alsoFor(ListenerRole.PEERS),
                 Route.post(Paths.BACKUP_ACCEPT, "backup_accept", Access.ROOT, false, endpoint::accept),
                 Route.post(Paths.BACKUP_TAKE_OVER, "backup_take_over", Access.ROOT, false, endpoint::takeOver),
                 Route.get(Paths.BACKUP_REVISION, "backup_revision", Access.ROOT, endpoint::revision),
@@ -88,7 +90,13 @@ public final class ArchiveEndpoint {
 
     private void clearAlarm(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
-        gate.maintenance().clearRollbackAlarm(exchange.caller(), exchange.reply(ApiJson.strict().writerFor(ClearedAlarm.class)));
+        Runnable clear = () -> gate.maintenance().clearRollbackAlarm(exchange.caller(),
+                exchange.reply(ApiJson.strict().writerFor(ClearedAlarm.class)));
+        if (gate.maintenance().clearingRaisesLevel()) {
+            LeaderProxy.atLeaderWithRetry(gate, request, exchange, clear);
+        } else {
+            clear.run();
+        }
     }
 
     private void accept(ClientRequest request, Exchange exchange) throws BadRequestException {

@@ -28,7 +28,7 @@ final class SnapshotEndpoint {
     }
 
     void save(ClientRequest request, Exchange exchange) throws BadRequestException {
-        request.query();
+        boolean serializable = request.query("serializable").flag("serializable");
         if (!tryStartDownload(exchange)) {
             return;
         }
@@ -36,9 +36,9 @@ final class SnapshotEndpoint {
         Reply<Backup> stream = exchange.reply(backup -> new SnapshotStream(exchange.stream(), backup,
                 part == null ? 0 : part.offsetIn(backup), diskExecutor, () -> downloads.release(1)).start());
         if (part == null) {
-            gate.maintenance().backup(exchange.caller(), releaseOnFailure(stream));
+            gate.maintenance().backup(exchange.caller(), serializable, releaseOnFailure(stream));
         } else {
-            gate.maintenance().backup(exchange.caller(), part.index(), part.term(), releaseOnFailure(stream));
+            gate.maintenance().backup(exchange.caller(), serializable, part.index(), part.term(), releaseOnFailure(stream));
         }
     }
 

@@ -14,12 +14,14 @@ public sealed interface ArchiveFinding {
     /// @param end          null if nothing can be restored
     /// @param rivals       the ancestors of this timeline that another cluster has continued beside it
     /// @param formerDirectoryIds the data directories of the other clusters that have written to the archive
+    /// @param timeline           the id of this timeline
+    /// @param sites              those of all timelines
     record Present(String location, long clusterId, Set<Long> directoryIds, @Nullable RestorableEnd end, List<Present> rivals,
-            Set<Long> formerDirectoryIds)
+            Set<Long> formerDirectoryIds, String timeline, TimelineSites sites)
             implements
                 ArchiveFinding {
         public Present(String location, long clusterId, Set<Long> directoryIds, @Nullable RestorableEnd end) {
-            this(location, clusterId, directoryIds, end, List.of(), Set.of());
+            this(location, clusterId, directoryIds, end, List.of(), Set.of(), "", TimelineSites.NONE);
         }
 
         public Present {
@@ -47,6 +49,11 @@ public sealed interface ArchiveFinding {
             restoreOptions = List.copyOf(restoreOptions);
             tenureEnds = Map.copyOf(tenureEnds);
         }
+    }
+
+    /// Empty unless the archive was read.
+    default TimelineSites sites() {
+        return TimelineSites.NONE;
     }
 
     /// Whether a cluster has written to the target.

@@ -55,7 +55,8 @@ public final class ArchiveProbe {
                 former.addAll(directoryIds(other.memberNames(target)));
             }
         }
-        return new ArchiveFinding.Present(newest.location(), newest.clusterId(), newest.directoryIds(), newest.end(), rivals, former);
+        return new ArchiveFinding.Present(newest.location(), newest.clusterId(), newest.directoryIds(), newest.end(), rivals, former,
+                lineage.getFirst().timeline().label(), TimelineSites.read(target, tree));
     }
 
     private static ArchiveFinding.Present present(ArchiveTarget target, ArchivedTimeline timeline) throws IOException {

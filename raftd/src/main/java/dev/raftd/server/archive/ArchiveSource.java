@@ -6,6 +6,7 @@ import dev.raftd.server.kv.TimelineCommand;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,9 @@ public interface ArchiveSource {
 
     /// Waits until the command is applied.
     void commit(TimelineCommand.BeginTenure command) throws IOException;
+
+    /// Reports the losses that this member has found as the leader, but could not commit yet; empty if there are none.
+    default void foundLosses(List<Ancestry.LostChanges> losses) {}
 
     /// Contains the applied entries, except for those that were truncated.
     Storage log();

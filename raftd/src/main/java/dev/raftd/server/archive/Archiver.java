@@ -122,6 +122,7 @@ public final class Archiver {
             writer = null;
             writing.forget();
             marking.forget();
+            source.foundLosses(List.of());
             lastSuccessMillis = environment.monotonicMillis.getAsLong();
             return false;
         }
@@ -129,6 +130,7 @@ public final class Archiver {
             ChunkWriter current = writerFor(term);
             return current != null && write(current, isLast);
         });
+        source.foundLosses(timelines.uncommittedLosses());
         return true;
     }
 

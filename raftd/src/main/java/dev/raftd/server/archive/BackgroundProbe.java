@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 public final class BackgroundProbe {
     /// The pause between two probes is this, plus twice the duration of the last one.
     private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
+    private static final Duration ONCE_TIMEOUT = Duration.ofSeconds(10);
     /// A finding expires after this many pauses.
     private static final int VALID_PAUSES = 10;
 
@@ -22,6 +23,11 @@ public final class BackgroundProbe {
 
     public BackgroundProbe(ArchiveTarget target) {
         this.target = target;
+    }
+
+    /// One probe for a decision that must not wait for a target that hangs. The first request to S3 can take some seconds.
+    public static ArchiveFinding once(ArchiveTarget target) throws InterruptedException {
+        return new BackgroundProbe(target).await(ONCE_TIMEOUT);
     }
 
     /// Starts a probe if one is due, waits for it up to the timeout, and returns the newest finding that has not expired.

@@ -43,13 +43,14 @@ public final class DirectoryTarget implements ArchiveTarget {
     }
 
     DirectoryTarget(Path root, int pageFiles) {
-        this.root = root.toAbsolutePath();
+        // a relative path keeps working after the working directory was renamed
+        this.root = Path.of(".").resolve(root.normalize());
         this.pageFiles = pageFiles;
     }
 
     @Override
     public String location() {
-        return root.toString();
+        return root.toAbsolutePath().normalize().toString();
     }
 
     @Override

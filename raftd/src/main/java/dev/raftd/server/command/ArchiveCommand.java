@@ -9,6 +9,7 @@ import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.PrintedCommand;
 import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.recovery.TargetDirectory.RevisionBump;
 import dev.raftd.server.restore.ArchiveReader;
 import dev.raftd.server.restore.ArchiveVerifier;
 import dev.raftd.server.restore.RestoreTarget;
@@ -112,11 +113,11 @@ final class ArchiveCommand {
         try (ArchiveTarget target = arguments.open();
                 TerminalProgress progress = new TerminalProgress(spec.commandLine().getErr());
                 RestoredMoment restored = RestoredMoment
-                        .of(ArchiveReader.open(target, moment.timeline(), scratch(tempDir, snapshot.directory()), progress), to);
+                        .of(ArchiveReader.open(target, moment.timeline(), scratch(tempDir, snapshot.directory()), progress), to, List.of());
                 StoreView store = restored.replay().store().view()) {
             snapshot.write(store, progress);
             report = new ExportReport(path.toString(), store.revision(), store.usage().keys(),
-                    RestoredMoment.bumpBeyond(restored.lostRevisions()), restored.details());
+                    RevisionBump.beyond(restored.lostRevisions()), restored.details());
         }
         print(report, report.lines(), arguments.format);
         return ExitStatus.OK;

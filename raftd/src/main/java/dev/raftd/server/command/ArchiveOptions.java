@@ -1,7 +1,10 @@
 package dev.raftd.server.command;
 
 import dev.raftd.server.archive.ArchiveTarget;
+import dev.raftd.server.archive.BackgroundProbe;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.recovery.SeenRevision;
+import dev.raftd.server.recovery.TargetDirectory;
 import dev.raftd.server.settings.ArchiveAccess;
 import dev.raftd.server.settings.Dialect;
 import dev.raftd.server.settings.Setting;
@@ -38,5 +41,19 @@ final class ArchiveOptions {
             }
         }
         return target;
+    }
+
+    /// Adds the revisions in the cluster's archive. One that cannot be read does not keep other data from being restored.
+    ///
+    /// @param location the value of `--backup-to`; blank for none
+    TargetDirectory knowingArchive(TargetDirectory target, String location) throws InterruptedException {
+        if (location.isBlank() || target.bump().revisions() == 0) {
+            return target;
+        }
+        try (ArchiveTarget files = open("--backup-to", location)) {
+            return target.knowing(SeenRevision.inArchive(BackgroundProbe.once(files), target.founders().peerUrls()));
+        } catch (UsageException e) {
+            return target;
+        }
     }
 }

@@ -99,7 +99,7 @@ final class ChartVolumeCommand implements Callable<Integer> {
         List<String> arguments = new ArrayList<>(List.of("restore", "--data-dir=" + staged()));
         arguments.addAll(restoreArguments);
         CommandLine line = spec.commandLine();
-        return Main.commandLine(List.of(RestoreCommand.ofSeed())).setOut(line.getOut()).setErr(line.getErr())
+        return Main.commandLine(List.of(RestoreCommand.ofSeed(data()))).setOut(line.getOut()).setErr(line.getErr())
                 .execute(arguments.toArray(String[]::new));
     }
 

@@ -5,6 +5,7 @@ import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.ArchiveComparison;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.Survivor;
+import dev.raftd.server.recovery.TargetDirectory;
 import dev.raftd.server.settings.MemberDefaults;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -35,6 +36,11 @@ final class ComparedArchive {
     @Nullable
     ArchiveTarget open() throws UsageException, RecoveryException {
         return location.isBlank() ? null : archive.open("--backup-to", location);
+    }
+
+    /// See [ArchiveOptions#knowingArchive].
+    TargetDirectory addTo(TargetDirectory target) throws InterruptedException {
+        return archive.knowingArchive(target, location);
     }
 
     static void requireNoLoss(ArchiveComparison comparison) throws RecoveryException {

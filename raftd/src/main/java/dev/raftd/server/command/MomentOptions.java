@@ -29,7 +29,8 @@ final class MomentOptions {
     private @Nullable String time;
 
     @Option(names = "--timeline", paramLabel = "ID", description = {
-            "Restore this timeline of an archive, as 'raftd backup list' shows it (default: the one that was written last)."})
+            "Restore this timeline of an archive, as 'raftd backup list' shows it (default: the one that was written last, unless it "
+                    + "may be a rehearsal's)."})
     private @Nullable String timeline;
 
     /// Parses the options that the advice for a restore prints.

@@ -5,8 +5,9 @@ import dev.raftd.server.recovery.EtcdDataDir;
 import dev.raftd.server.recovery.Founders;
 import dev.raftd.server.recovery.FoundersOrigin;
 import dev.raftd.server.recovery.RecoveryException;
-import dev.raftd.server.recovery.TargetDirectory.RevisionBump;
+import dev.raftd.server.recovery.SeenRevision;
 import dev.raftd.server.recovery.TargetDirectory;
+import dev.raftd.server.recovery.TargetDirectory.RevisionBump;
 import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.storage.DataDirRewrite;
 import dev.raftd.server.storage.Disk;
@@ -27,7 +28,7 @@ final class NewClusterOptions {
 
     @Option(names = "--bump-revision", paramLabel = "N", description = {
             "Amount by which to advance the store's revision; must exceed the number of lost writes. With 0, the revisions and the "
-                    + "history stay as they are (default: 1000000, or more if an archive shows more lost writes)."})
+                    + "history stay as they are (default: 1000000000, or more if an archive shows more lost writes)."})
     private @Nullable Long bump;
 
     @Option(names = "--mark-compacted", description = {
@@ -59,8 +60,23 @@ final class NewClusterOptions {
         } else if (RealDisk.exists(path) && !RealDisk.isSymbolicLink(RealDisk.resolve(path))) {
             throw RecoveryException.exists("--data-dir: " + path + " is not a directory; use a new path or an empty directory");
         }
-        return new TargetDirectory(path.toString(), () -> open(path, onSetAside), founders,
+        TargetDirectory target = new TargetDirectory(path.toString(), () -> open(path, onSetAside), founders,
                 new RevisionBump(revisions, markCompacted == null ? revisions > 0 : markCompacted), TargetDirectory.now());
+        return knowingDirectory(target, path);
+    }
+
+    /// Adds the revisions of the data in a directory, and of the data that was set aside there.
+    static TargetDirectory knowingDirectory(TargetDirectory target, Path dir) {
+        if (target.bump().revisions() == 0 || !RealDisk.isDirectory(dir)) {
+            return target;
+        }
+        TargetDirectory knowing = target.knowing(SeenRevision.inDirectory(RealDisk.openReadOnly(dir)));
+        for (String name : new CopyDirectories(dir).names()) {
+            if (RealDisk.exists(dir.resolve(name).resolve("identity"))) {
+                knowing = knowing.knowing(SeenRevision.inDirectory(RealDisk.openReadOnly(dir.resolve(name))));
+            }
+        }
+        return knowing;
     }
 
     private static Disk open(Path path, @Nullable Consumer<String> onSetAside) throws IOException {

@@ -198,7 +198,7 @@ final class RecoverCommand {
                 ComparedArchive.requireNoLoss(comparison);
                 spec.commandLine().getErr().println("raftd: " + comparison.text());
             }
-            List<String> lines = ClusterRecovery.run(survivors, survivors.getFirst(), consent, target);
+            List<String> lines = ClusterRecovery.run(survivors, survivors.getFirst(), consent, archive.addTo(target));
             lines.forEach(out()::println);
             out().flush();
             writeReport(reportPath, lines);
@@ -322,8 +322,9 @@ final class RecoverCommand {
             "Run it for each member. It discards an interrupted restore, and does not change the archive or data that was set aside.",
             "With --self-repair, it applies only to the process that is waiting."})
     int startEmpty(@Parameters(paramLabel = "DIR", description = "Data directory of the member.") String dir) throws Exception {
-        Path path = existingDirectory(dir);
-        if (DataDirRewrite.hasData(RealDisk.openReadOnly(path))) {
+        // a member that refuses to found a cluster has not created its directory
+        Path path = OptionValues.path("DIR", dir);
+        if (RealDisk.exists(path) && DataDirRewrite.hasData(RealDisk.openReadOnly(existingDirectory(dir)))) {
             throw RecoveryException.holdsData(path.toString());
         }
         DataDirRewrite.discardUnfinished(RealDisk.open(path));

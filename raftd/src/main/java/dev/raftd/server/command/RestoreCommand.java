@@ -91,12 +91,13 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(names = {"-w", "--write-out"}, hidden = true)
     private String unusedFormat = "";
 
-    private boolean isSeed;
+    /// The directory that the restored one replaces; null unless this member is a seed.
+    private @Nullable Path replaced;
 
     /// Restores one member, which the other members join by self-repair.
-    static RestoreCommand ofSeed() {
+    static RestoreCommand ofSeed(Path replaced) {
         RestoreCommand command = new RestoreCommand();
-        command.isSeed = true;
+        command.replaced = replaced;
         return command;
     }
 
@@ -149,7 +150,7 @@ final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    private List<String> restoreFile(TerminalProgress progress) throws UsageException, RecoveryException {
+    private List<String> restoreFile(TerminalProgress progress) throws UsageException, RecoveryException, InterruptedException {
         Path given = OptionValues.path("FILE", file);
         Path path = RealDisk.resolve(given);
         Path parent = path.getParent();
@@ -158,12 +159,14 @@ final class RestoreCommand implements Callable<Integer> {
             throw new UsageException("FILE: " + given + " is a directory; specify a backup file or the archive of --backup-to, "
                     + "or use 'raftd recover' for a data directory");
         }
-        TargetDirectory target = target(path);
+        TargetDirectory target = archive.knowingArchive(target(path), backupTo);
         return BackupRestore.run(RealDisk.openReadOnly(parent), path.getFileName().toString(), checks(path), target, progress);
     }
 
     private TargetDirectory target(Path source) throws UsageException, RecoveryException {
-        return newCluster.target(directory(), founders(), List.of(source), members.options(), setsAside ? this::reportSetAside : null);
+        TargetDirectory target = newCluster.target(directory(), founders(), List.of(source), members.options(),
+                setsAside ? this::reportSetAside : null);
+        return replaced == null ? target : NewClusterOptions.knowingDirectory(target, replaced);
     }
 
     private void reportSetAside(String copy) {
@@ -172,7 +175,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private Founders founders() throws UsageException {
-        return isSeed ? members.founders().asSeed(Founders.newClusterId()) : members.founders();
+        return replaced != null ? members.founders().asSeed(Founders.newClusterId()) : members.founders();
     }
 
     private Path directory() throws UsageException {

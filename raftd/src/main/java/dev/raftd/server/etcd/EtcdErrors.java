@@ -7,6 +7,7 @@ import dev.raftd.server.grpc.GrpcStatus;
 import dev.raftd.server.grpc.GrpcStatus.GrpcCode;
 import dev.raftd.server.grpc.TransientStatuses;
 import dev.raftd.server.kv.StoreRefusal;
+import dev.raftd.server.replica.KeyWriteReply;
 import dev.raftd.server.reply.Failure;
 
 /// etcd's errors. Clients recognise them by code and exact text.
@@ -106,6 +107,7 @@ final class EtcdErrors {
             case TOO_MANY_ALARMS -> TOO_MANY_ALARMS;
             case CORRUPT -> CORRUPT;
             case READ_ONLY -> READ_ONLY;
+            case ROLLED_BACK -> of(KeyWriteReply.ROLLED_BACK);
             case AUTH -> throw new IllegalStateException("the gate reports this refusal as a failure");
             case REQUEST_ID_REUSED, SESSION_EXPIRED, SEQUENCE_TOO_OLD, TOO_MANY_IDEMPOTENCY_KEYS, LIMIT_NOT_FOUND, TOO_MANY_LIMITS,
                     NOT_FOLLOWING, OTHER_HISTORY ->

@@ -83,11 +83,30 @@ final class Guard {
         return lockout() == null ? state : AuthState.CLOSED;
     }
 
-    /// The failure for a request for data if this member's store differs from the majority's, or during a [#lockout]; otherwise null.
+    /// The failure for a request for data if this member's store differs from the majority's or is outdated, or during a [#lockout];
+    /// otherwise null.
     @Nullable
     Failure withholdsData() {
         Failure reason = requests.notServingReason();
-        return reason != null && Effects.ofRefusal(reason.code().toString()).isStoreWrong() ? reason : lockout();
+        return reason != null && Effects.ofRefusal(reason.code().toString()).isStoreWrong() ? reason : outdated();
+    }
+
+    private @Nullable Failure outdated() {
+        Failure reason = requests.outdatedReason();
+        return reason != null ? reason : lockout();
+    }
+
+    /// Why a linearizable read for this action must fail, although the member has every committed entry; null if it need not.
+    private @Nullable Failure outdatedFor(Action action) {
+        if (action == Action.Administration.CHECK_HEALTH) {
+            return outdated();
+        }
+        Failure reason = requests.outdatedReason();
+        if (reason == null || action == Action.Administration.LIST_LEASES) {
+            return reason;
+        }
+        // for the keys of a copy, the source gives the reason
+        return action.access() == Access.KEYS && reason.code() != ErrorCode.COPY_STOPPED ? reason : null;
     }
 
     long leaseCount() {
@@ -153,6 +172,12 @@ final class Guard {
             return;
         }
         requests.read(serializable, reply.after(view -> {
+            Failure outdated = serializable ? null : outdatedFor(action);
+            if (outdated != null) {
+                view.close();
+                reply.failed(outdated);
+                return;
+            }
             boolean asksSource = !serializable && requests.isCopy() && (action instanceof Action.ReadKeys || action instanceof Action.Run);
             // the source may have granted a user more, but a stranger must not be able to load it
             if ((!asksSource || isStranger(caller)) && !allows(caller, action, view, reply)) {

@@ -4,8 +4,10 @@ import dev.raftd.api.AcceptedArchive;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.ArchiveTakeover;
 import dev.raftd.api.ClearedAlarm;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.CommandText;
+import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.StoreAlarm;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.TimelineCommand;
@@ -13,9 +15,13 @@ import dev.raftd.server.net.StreamedResponse;
 import dev.raftd.server.replica.Backup;
 import dev.raftd.server.replica.CommandResult;
 import dev.raftd.server.replica.Requests;
+import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
+import dev.raftd.server.reply.Result;
+import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -25,6 +31,11 @@ public final class MaintenanceGate {
     ///
     /// @param alarms the alarms that clients raised
     public record StoreSummary(long revision, long bytes, List<StoreAlarm> alarms) {}
+
+    private static final Set<ErrorCode> RESCUABLE = EnumSet.of(ErrorCode.NO_LEADER, ErrorCode.NO_QUORUM, ErrorCode.TIMEOUT,
+            ErrorCode.NO_SPACE, ErrorCode.DIRECTORY_LOST, ErrorCode.ROLLED_BACK, ErrorCode.COPY_STOPPED);
+    private static final String RESCUE = "; to save this member's store, although it may lack acknowledged writes, run "
+            + "'raftctl snapshot save --serializable'";
 
     private final Guard guard;
     private final HeldViews views;
@@ -61,6 +72,13 @@ public final class MaintenanceGate {
 
     public void setAlarm(Caller caller, StoreAlarm alarm, boolean active, Reply<CommandResult> reply) {
         guard.write(caller, new Command.SetAlarm(alarm, active), null, reply);
+    }
+
+    /// Whether [#clearRollbackAlarm] must raise the format level, which only the leader can.
+    public boolean clearingRaisesLevel() {
+        try (StoreView view = guard.store()) {
+            return view.level() < FormatLevel.ROLLBACKS && !view.ancestry().losses().isEmpty();
+        }
     }
 
     /// Proposes nothing without an alarm, because the command needs a format level that the cluster may not have.
@@ -117,21 +135,47 @@ public final class MaintenanceGate {
                 (requests, audited) -> requests.read(serializable, audited));
     }
 
-    /// Answers with a body that sends this member's whole store.
+    /// Answers with a body that sends the whole store, with every write that was acknowledged before the call.
     ///
     /// @param encoder creates the body; it must not read the view before the body is written
     public void streamStore(Caller caller, Function<StoreView, StreamedResponse.Body> encoder, Reply<StreamedResponse.Body> reply) {
         guard.administer(caller, Action.Administration.BACK_UP, null, reply,
-                (requests, audited) -> requests.read(true, audited.after(view -> audited.ok(views.holding(view, encoder.apply(view))))));
+                (requests, audited) -> whenCurrent(requests, audited,
+                        () -> requests.read(true, audited.after(view -> audited.ok(views.holding(view, encoder.apply(view)))))));
     }
 
-    /// A snapshot file of everything that this member has applied so far. The receiver must close it.
-    public void backup(Caller caller, Reply<Backup> reply) {
-        guard.administer(caller, Action.Administration.BACK_UP, null, reply, Requests::backup);
+    /// A snapshot file with every write that was acknowledged before the call. The receiver must close it.
+    ///
+    /// @param serializable whether what this member has applied is enough, which needs no quorum
+    public void backup(Caller caller, boolean serializable, Reply<Backup> reply) {
+        backup(caller, serializable, reply, Requests::backup);
     }
 
     /// The snapshot with this index and term if it still exists, otherwise a new one.
-    public void backup(Caller caller, long index, long term, Reply<Backup> reply) {
-        guard.administer(caller, Action.Administration.BACK_UP, null, reply, (requests, audited) -> requests.backup(index, term, audited));
+    public void backup(Caller caller, boolean serializable, long index, long term, Reply<Backup> reply) {
+        backup(caller, serializable, reply, (requests, audited) -> requests.backup(index, term, audited));
+    }
+
+    private void backup(Caller caller, boolean serializable, Reply<Backup> reply, Guard.AuditedCall<Backup> call) {
+        guard.administer(caller, Action.Administration.BACK_UP, null, reply,
+                serializable ? call : (requests, audited) -> whenCurrent(requests, audited, () -> call.run(requests, audited)));
+    }
+
+    /// Runs the task once the store has every acknowledged write. Otherwise, fails the reply with the way to save the store as it is.
+    private static void whenCurrent(Requests requests, Reply<?> reply, Runnable task) {
+        requests.read(false, result -> {
+            Failure failure = switch (result) {
+                case Result.Ok<StoreView>(StoreView view) -> {
+                    view.close();
+                    yield requests.outdatedReason();
+                }
+                case Result.Failed<StoreView>(Failure cause) -> cause;
+            };
+            if (failure == null) {
+                task.run();
+            } else {
+                reply.failed(RESCUABLE.contains(failure.code()) ? Failure.notApplied(failure.code(), failure.detail() + RESCUE) : failure);
+            }
+        });
     }
 }

@@ -26,7 +26,9 @@ public final class TransientStatuses {
             case SHUTTING_DOWN -> GrpcStatus.STOPPED_BEFORE_START;
             case MEMBER_REMOVED -> GrpcStatus.STOPPED;
             case UPGRADE_PENDING -> new GrpcStatus(GrpcCode.UNAVAILABLE, "etcdserver: not capable");
-            case STORE_EMPTY, SNAPSHOT_REPLACED, ARCHIVE_UNREADABLE, SOURCE_UNAVAILABLE, DIRECTORY_LOST -> unavailable(failure);
+            case STORE_EMPTY, SNAPSHOT_REPLACED, ARCHIVE_UNREADABLE, SOURCE_UNAVAILABLE, DIRECTORY_LOST, COPY_STOPPED ->
+                unavailable(failure);
+            case ROLLED_BACK -> unavailable(Failure.notApplied(failure.code(), failure.detail() + "; " + failure.code().next()));
             default -> failure.rule() == Failure.Rule.TRANSIENT ? unavailable(failure) : null;
         };
     }

@@ -102,6 +102,12 @@ final class ReplicaMetrics {
         GaugeWithCallback.builder().name("raftd_alarm").help("1 for each active alarm").labelNames("code")
                 .callback(callback -> instruments.conditions().alarms().forEach(alarm -> callback.call(1, alarm.code())))
                 .register(registry);
+        GaugeWithCallback.builder().name("raftd_alarm_severe").help("1 for each active alarm with which the member refuses requests")
+                .labelNames("code")
+                .callback(callback -> instruments.conditions().alarms().stream()
+                        .filter(alarm -> Effects.of(alarm).severity != Effects.Severity.WARNING)
+                        .forEach(alarm -> callback.call(1, alarm.code())))
+                .register(registry);
     }
 
     /// etcd's alert rules compare the size with one limit, so this combines the two.

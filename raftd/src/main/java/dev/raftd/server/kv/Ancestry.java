@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 ///     row      archivedMillis  count tenure*  count loss*                         counts have 4 bytes, other numbers 8, big-endian
 ///     tenure   timeline id term endIndex endRevision isInherited(1 byte)
-///     loss     timeline afterRevision lastRevision endsAtGap(1 byte)
+///     loss     timeline afterRevision lastRevision flags(1 byte: 1 endsAtGap, 2 isPassed)
 ///
 /// @param tenures        the most recent ones, oldest first
 /// @param losses         the rollbacks that no operator has acknowledged
@@ -24,6 +24,11 @@ public record Ancestry(List<Tenure> tenures, List<LostChanges> losses, long arch
     public static final Ancestry NONE = new Ancestry(List.of(), List.of(), 0);
     /// The limit of both lists. It is part of the format.
     public static final int ROWS_MAX = 64;
+    /// How far a return to older data advances the revision. It is part of the format. At 10,000 writes a second, it covers a day.
+    public static final long REVISION_STEP = 1_000_000_000;
+
+    private static final int ENDS_AT_GAP = 1;
+    private static final int IS_PASSED = 2;
     private static final int TENURE_BYTES = 5 * Long.BYTES + 1;
     private static final int LOSS_BYTES = 3 * Long.BYTES + 1;
 
@@ -48,7 +53,21 @@ public record Ancestry(List<Tenure> tenures, List<LostChanges> losses, long arch
     ///
     /// @param lastRevision the last one that can be restored
     /// @param endsAtGap    whether later changes are missing from the archive, too
-    public record LostChanges(long timeline, long afterRevision, long lastRevision, boolean endsAtGap) {}
+    /// @param isPassed     whether an operator has since restored or recovered this store; needs [FormatLevel#ROLLBACKS]
+    public record LostChanges(long timeline, long afterRevision, long lastRevision, boolean endsAtGap, boolean isPassed) {
+        public LostChanges(long timeline, long afterRevision, long lastRevision, boolean endsAtGap) {
+            this(timeline, afterRevision, lastRevision, endsAtGap, false);
+        }
+
+        /// The last of the losses for which a store refuses requests; null for none. A copy gets its writes again from its source.
+        static @Nullable LostChanges lastOpen(List<LostChanges> losses, @Nullable FollowState follow, long revision) {
+            if (losses.isEmpty()) {
+                return null;
+            }
+            long copied = follow == null ? -1 : follow.copiedRevision(revision);
+            return losses.reversed().stream().filter(loss -> !loss.isPassed && loss.lastRevision > copied).findFirst().orElse(null);
+        }
+    }
 
     public Ancestry {
         tenures = newest(tenures);
@@ -99,7 +118,9 @@ public record Ancestry(List<Tenure> tenures, List<LostChanges> losses, long arch
 
     /// The ancestry of a new cluster that starts with the store at this point.
     public Ancestry inheritedAt(StorePoint last) {
-        return new Ancestry(ended(last, true), losses, archivedMillis);
+        return new Ancestry(ended(last, true), losses.stream()
+                .map(loss -> new LostChanges(loss.timeline, loss.afterRevision, loss.lastRevision, loss.endsAtGap, true)).toList(),
+                archivedMillis);
     }
 
     private List<Tenure> ended(StorePoint last, boolean isInherited) {
@@ -121,7 +142,8 @@ public record Ancestry(List<Tenure> tenures, List<LostChanges> losses, long arch
         }
         out.putInt(losses.size());
         for (LostChanges each : losses) {
-            out.putLong(each.timeline).putLong(each.afterRevision).putLong(each.lastRevision).put((byte) (each.endsAtGap ? 1 : 0));
+            out.putLong(each.timeline).putLong(each.afterRevision).putLong(each.lastRevision);
+            out.put((byte) ((each.endsAtGap ? ENDS_AT_GAP : 0) | (each.isPassed ? IS_PASSED : 0)));
         }
         return out.array();
     }
@@ -138,11 +160,15 @@ public record Ancestry(List<Tenure> tenures, List<LostChanges> losses, long arch
             }
             List<LostChanges> losses = new ArrayList<>();
             for (int left = in.getInt(); left > 0; left--) {
-                losses.add(new LostChanges(in.getLong(), in.getLong(), in.getLong(), in.get() != 0));
+                losses.add(decodeLoss(in.getLong(), in.getLong(), in.getLong(), in.get()));
             }
             return new Ancestry(tenures, losses, archivedMillis);
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("the list of timelines is truncated", e);
         }
+    }
+
+    private static LostChanges decodeLoss(long timeline, long afterRevision, long lastRevision, int flags) {
+        return new LostChanges(timeline, afterRevision, lastRevision, (flags & ENDS_AT_GAP) != 0, (flags & IS_PASSED) != 0);
     }
 }

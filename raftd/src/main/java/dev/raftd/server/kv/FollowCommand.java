@@ -57,7 +57,7 @@ public sealed interface FollowCommand extends Command {
     ///
     /// @param revisions how far to advance beyond the last known revision of the source
     record Promote(long revisions) implements FollowCommand {
-        public static final long REVISIONS_DEFAULT = 1_000_000;
+        public static final long REVISIONS_DEFAULT = Ancestry.REVISION_STEP;
         public static final long REVISIONS_MAX = 1L << 53;
 
         public Promote {

@@ -79,6 +79,11 @@ public record FollowState(Phase phase, String stopReason, Contact contact, Peaks
         return phase == Phase.SWITCHED && attempt != null && lease.grantIndex() < attempt.takeover().index();
     }
 
+    /// The last revision that is known to stem from the source, for a store at this revision.
+    long copiedRevision(long revision) {
+        return Math.max(contact.revision, isReadOnly() ? revision : attempt == null ? 0 : attempt.takeover().revision());
+    }
+
     public boolean isVerifying() {
         return isFollowing() && verifyRequested > (verification == null ? 0 : verification.request);
     }

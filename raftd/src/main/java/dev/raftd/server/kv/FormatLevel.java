@@ -37,10 +37,13 @@ public final class FormatLevel {
     /// Release 0.6.0: tombstones no longer count towards the quota and the index limit. A cluster reaches it when deleting its keys could
     /// fill the store.
     public static final int FREE_TOMBSTONES = 8;
+    /// Release 0.7.0: a store that was rolled back refuses changes, and accepting the loss advances its revision. Only such a store reaches
+    /// it.
+    public static final int ROLLBACKS = 9;
     /// The level to which every cluster rises. It reaches a higher one only when it needs it, so that it can be rolled back until then.
     public static final int AUTOMATIC_MAX = LEASE_CHECKPOINTS;
     /// The highest level that this release supports.
-    public static final int NEWEST = FREE_TOMBSTONES;
+    public static final int NEWEST = ROLLBACKS;
 
     private FormatLevel() {}
 

@@ -146,7 +146,8 @@ public final class KvStore {
     void setAncestry(Ancestry next) {
         if (!next.equals(ancestry)) {
             ancestry = next;
-            setLevel(Math.max(level, FormatLevel.TIMELINES));
+            boolean hasPassedLoss = next.losses().stream().anyMatch(Ancestry.LostChanges::isPassed);
+            setLevel(Math.max(level, hasPassedLoss ? FormatLevel.ROLLBACKS : FormatLevel.TIMELINES));
             contents.set(SystemTable.ANCESTRY, Bytes.EMPTY, Bytes.of(next.encode()));
         }
     }
@@ -425,6 +426,9 @@ public final class KvStore {
         if (hasCorruptAlarm && !isMaintenance) {
             return new WriteResult.WriteRefused(revision, StoreRefusal.CORRUPT);
         }
+        if (isRolledBack() && command.changesData()) {
+            return new WriteResult.WriteRefused(revision, StoreRefusal.ROLLED_BACK);
+        }
         return switch (command) {
             case Write write -> write(write);
             case Command.GrantLease grant -> grant(new Lease(grant.id(), grant.ttlSeconds(), e.index()));
@@ -441,11 +445,27 @@ public final class KvStore {
             case LimitCommand change -> result(limits.apply(change));
             case FollowCommand change -> result(follow.apply(change, e.index(), e.term()));
             case TimelineCommand change -> {
+                if (change instanceof TimelineCommand.ClearLosses) {
+                    passLostRevisions();
+                }
                 setAncestry(ancestry.after(change, e.term()));
                 yield new WriteResult.Applied(revision);
             }
             case Command.Announce a -> throw new InvariantError("an announcement cannot have a request id");
         };
+    }
+
+    private boolean isRolledBack() {
+        return level >= FormatLevel.ROLLBACKS && Ancestry.LostChanges.lastOpen(ancestry.losses(), follow.state(), revision) != null;
+    }
+
+    /// A copy must keep the revisions of its source.
+    private void passLostRevisions() {
+        FollowState copy = follow.state();
+        if (isRolledBack() && (copy == null || !copy.isReadOnly())) {
+            advanceTo(ancestry.losses().stream().mapToLong(Ancestry.LostChanges::lastRevision).reduce(revision, Math::max)
+                    + Ancestry.REVISION_STEP);
+        }
     }
 
     /// As in etcd, alarms do not block these commands: an administrator may need them to clear the alarm.

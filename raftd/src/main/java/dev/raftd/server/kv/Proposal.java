@@ -26,7 +26,7 @@ public record Proposal(ProposalOrigin origin, Requester requester, @Nullable Req
             return FollowCodec.firstFormat(FollowCodec.kind(follow));
         }
         if (command instanceof TimelineCommand) {
-            return FormatLevel.TIMELINES;
+            return command instanceof TimelineCommand.ClearLosses ? FormatLevel.ROLLBACKS : FormatLevel.TIMELINES;
         }
         return command instanceof LimitCommand ? FormatLevel.LIMITS : usesAuth() ? FormatLevel.AUTH : FormatLevel.BASE;
     }

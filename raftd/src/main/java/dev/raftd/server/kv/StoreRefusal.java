@@ -42,5 +42,7 @@ public enum StoreRefusal {
     /// A [FollowCommand] does not find the state or the term that it expects.
     NOT_FOLLOWING,
     /// An event of the source does not follow from the key's previous version in the copy.
-    OTHER_HISTORY
+    OTHER_HISTORY,
+    /// The store lacks acknowledged writes, and no operator has accepted that. Needs [FormatLevel#ROLLBACKS].
+    ROLLED_BACK
 }

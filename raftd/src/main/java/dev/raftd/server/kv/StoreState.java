@@ -2,6 +2,7 @@ package dev.raftd.server.kv;
 
 import dev.raftd.server.mvcc.Position;
 import dev.raftd.server.mvcc.Usage;
+import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,11 @@ public record StoreState(Position position, Usage usage, Membership membership, 
     /// Whether the data changes only with that of another cluster.
     public boolean isCopy() {
         return follow != null && follow.isReadOnly();
+    }
+
+    /// The last of these losses for which the store must refuse requests; null for none.
+    public Ancestry.@Nullable LostChanges lacks(List<Ancestry.LostChanges> losses) {
+        return Ancestry.LostChanges.lastOpen(losses, follow, revision());
     }
 
     /// The index of the last applied entry.

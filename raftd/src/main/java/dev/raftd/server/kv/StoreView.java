@@ -295,6 +295,11 @@ public final class StoreView implements AutoCloseable {
         return AlarmTable.all(view);
     }
 
+    /// See [FormatLevel].
+    public int level() {
+        return FormatLevel.of(view);
+    }
+
     public Ancestry ancestry() {
         return Ancestry.of(view);
     }

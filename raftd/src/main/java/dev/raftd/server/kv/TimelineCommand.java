@@ -32,6 +32,7 @@ public sealed interface TimelineCommand extends Command {
         }
     }
 
-    /// Clears the alarm about a rollback.
+    /// Clears the alarm about a rollback. From [FormatLevel#ROLLBACKS] on, it also advances the revision by [Ancestry#REVISION_STEP] beyond
+    /// the lost ones, and compacts there.
     record ClearLosses() implements TimelineCommand {}
 }

@@ -214,6 +214,12 @@ public final class LeaseClock {
         }
     }
 
+    /// Returns null unless the lease's expiry has been proposed. Until that is applied, another leader could still renew the lease.
+    public @Nullable Lease expiring(long lease) {
+        Timer timer = timers.get(lease);
+        return timer != null && timer.expiring ? timer.lease : null;
+    }
+
     /// Returns null if the lease does not exist or has expired.
     public @Nullable LeaseTime time(long lease) {
         Timer timer = timers.get(lease);

@@ -55,6 +55,11 @@ public final class LostDataException extends Exception {
                 + ", and start it with --join; a separate cluster needs another peer URL");
     }
 
+    /// The member's directory is empty, but its archive is not.
+    public static LostDataException archived(String message) {
+        return new LostDataException("data_missing", message);
+    }
+
     /// The member's only data is in a subdirectory.
     public static LostDataException setAside(String message) {
         return new LostDataException("set_aside", message);

@@ -117,8 +117,9 @@ public final class BackupRestore {
     }
 
     /// @return the report, which is also written to the new directory
-    public static List<String> run(FormerStore former, TargetDirectory target, Consumer<ArchiveProgress> progress)
+    public static List<String> run(FormerStore former, TargetDirectory given, Consumer<ArchiveProgress> progress)
             throws RecoveryException {
+        TargetDirectory target = given.passing(former.store().revision());
         ClusterSeed seed = ClusterSeed.of(former.store(), former.term(), target);
         List<String> report = target.report(former.source(), former.clusterId(), seed, former.details());
         FoundersOrigin origin = target.founders().isSeed() ? FoundersOrigin.SURVIVOR : FoundersOrigin.of(former.store(), seed);

@@ -77,12 +77,13 @@ public final class ClusterRecovery {
         }
     }
 
-    private RecoveryPlan plan(TargetDirectory target) throws RecoveryException {
+    private RecoveryPlan plan(TargetDirectory given) throws RecoveryException {
         if (lastKept == 0) {
             throw new RecoveryException(RecoveryFault.UNUSABLE, "--from: nothing is stored in " + from.directory()
                     + (from.lastIndex() == 0 ? "" : " that is certainly committed") + "; use another directory, or restore a backup");
         }
         KvStore former = RecoveredStore.of(from, lastKept);
+        TargetDirectory target = given.passing(former.revision());
         ClusterSeed seed = ClusterSeed.of(former, from.member().term(lastKept), target);
         HardState state = from.member().hardState();
         String what = MemberIds.member(from.id()) + "'s directory " + from.directory() + " (term " + state.term()

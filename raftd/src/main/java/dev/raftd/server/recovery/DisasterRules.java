@@ -4,6 +4,7 @@ import dev.raftd.api.BackupStatus.LostRevisions;
 import dev.raftd.api.RecoveryAdvice;
 import dev.raftd.quorum.MajorityConfig;
 import dev.raftd.server.archive.ArchiveFinding;
+import dev.raftd.server.archive.ArchivedTimeline;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.repair.MemberSite.LogEnd;
 import dev.raftd.server.storage.Identity;
@@ -157,6 +158,15 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
             return undecided("several clusters have written to the archive at the same time; restore the timeline of this one",
                     Stream.concat(Stream.of(newest), newest.rivals().stream()).flatMap(this::restoreIfOwn).toList());
         }
+        if (archive instanceof ArchiveFinding.Present newest) {
+            List<ArchivedTimeline> others = newest.sites().alternativesTo(newest.timeline(),
+                    script.seats().stream().map(Seat::peerUrl).toList());
+            if (!others.isEmpty()) {
+                return undecided("the last timeline ran at other peer URLs, perhaps as a rehearsal; restore the timeline of this cluster",
+                        Stream.concat(others.reversed().stream().flatMap(other -> restoreEarlier(newest, other)), restoreIfOwn(newest))
+                                .toList());
+            }
+        }
         boolean isRestorable = comparison != null && comparison.newer() == ArchiveComparison.Newer.ARCHIVE;
         List<String> restore = comparison != null && isRestorable
                 ? script.fromArchive(comparison.location(), comparison.restoreOptions())
@@ -187,6 +197,11 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
         ArchiveComparison found = new ArchiveComparison(null, timeline.location(), timeline);
         List<String> lines = timeline.end() == null ? List.of() : script.fromArchive(timeline.location(), found.restoreOptions());
         return notAdvised("For cluster " + Identity.hex(timeline.clusterId()) + ", " + found.archiveText(), lines).stream();
+    }
+
+    private Stream<String> restoreEarlier(ArchiveFinding.Present newest, ArchivedTimeline other) {
+        return notAdvised("For the earlier cluster " + Identity.hex(other.clusterId()) + ":",
+                script.fromArchive(newest.location(), List.of("--timeline", other.label()))).stream();
     }
 
     private List<String> inspections(String heading, Predicate<Seat> condition) {

@@ -5,6 +5,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The members of a new cluster. All of them are voters.
@@ -42,6 +43,11 @@ public record Founders(Founder self, List<Founder> all, LongUnaryOperator cluste
 
     public Founders withoutOthers(long newClusterId) {
         return new Founders(self, List.of(self), _ -> newClusterId);
+    }
+
+    /// Those that were given.
+    public List<String> peerUrls() {
+        return all.stream().flatMap(founder -> Stream.ofNullable(founder.peerUrl)).toList();
     }
 
     /// A line with the id and the peer URL for each member.

@@ -1,6 +1,7 @@
 package dev.raftd.server.recovery;
 
 import dev.raftd.MemberIds;
+import dev.raftd.server.kv.Ancestry;
 import dev.raftd.server.kv.AuthState;
 import dev.raftd.server.kv.MemberInfo;
 import dev.raftd.server.kv.StoreState;
@@ -17,7 +18,12 @@ import java.util.Objects;
 ///
 /// @param path its path, for display
 /// @param time the current time, for display
-public record TargetDirectory(String path, DirectoryOpener opener, Founders founders, RevisionBump bump, String time) {
+/// @param seen what the new cluster's revision must pass
+public record TargetDirectory(String path, DirectoryOpener opener, Founders founders, RevisionBump bump, String time, SeenRevision seen) {
+    public TargetDirectory(String path, DirectoryOpener opener, Founders founders, RevisionBump bump, String time) {
+        this(path, opener, founders, bump, time, SeenRevision.NONE);
+    }
+
     /// Opens the directory, and creates it if it does not exist. Called only after the source was verified.
     @FunctionalInterface
     public interface DirectoryOpener {
@@ -29,7 +35,38 @@ public record TargetDirectory(String path, DirectoryOpener opener, Founders foun
     /// @param revisions     how far to advance the store's revision
     /// @param markCompacted whether to compact the store at the new revision, so that watchers must read their keys again
     public record RevisionBump(long revisions, boolean markCompacted) {
-        public static final RevisionBump DEFAULT = new RevisionBump(1_000_000, true);
+        public static final RevisionBump DEFAULT = new RevisionBump(Ancestry.REVISION_STEP, true);
+
+        /// A step that passes this many lost revisions. It is a multiple of the default, so that members that read a growing archive at
+        /// different times almost always agree.
+        public static long beyond(long lostRevisions) {
+            long step = DEFAULT.revisions;
+            return (Math.max(0, lostRevisions) + step / 2) / step * step + step;
+        }
+    }
+
+    public TargetDirectory bumpedBeyond(long lostRevisions) {
+        return new TargetDirectory(path, opener, founders, new RevisionBump(RevisionBump.beyond(lostRevisions), bump.markCompacted), time,
+                seen);
+    }
+
+    public TargetDirectory knowing(SeenRevision other) {
+        return new TargetDirectory(path, opener, founders, bump, time, other.revision() > seen.revision() ? other : seen);
+    }
+
+    /// This target, if a store at the revision would pass all that clients have seen. Each member restores by itself, and all must take the
+    /// same step, so only a seed raises it unasked. A step of 0 asks to keep the revisions.
+    TargetDirectory passing(long revision) throws RecoveryException {
+        if (bump.revisions == 0 || seen.isPassed(revision, bump.revisions)) {
+            return this;
+        }
+        if (founders.isSeed()) {
+            return bumpedBeyond(seen.revision() - revision);
+        }
+        throw new RecoveryException(RecoveryException.RecoveryFault.REFUSED, "the new cluster would start at revision "
+                + (revision + bump.revisions) + ", but " + seen.place() + " has reached revision " + seen.revision()
+                + ", so watchers would miss changes; nothing was changed; use --bump-revision "
+                + RevisionBump.beyond(seen.revision() - revision) + " on all members");
     }
 
     /// The complete report, with `details` between the common header and footer.

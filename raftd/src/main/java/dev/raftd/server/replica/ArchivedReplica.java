@@ -103,7 +103,7 @@ public record ArchivedReplica(long clusterId, Replica replica, Recovery.Recovere
         Result<CommandResult> result = onLoop(answer -> {
             Failure obstacle = replica.processor.levelObstacle(FormatLevel.TIMELINES);
             if (obstacle == null) {
-                replica.processor.propose(command, Math.max(FormatLevel.TIMELINES, replica.view().store().level()), answer::complete);
+                replica.processor.propose(command, levelFor(command), answer::complete);
             } else {
                 answer.complete(new Result.Failed<>(obstacle));
             }
@@ -111,6 +111,19 @@ public record ArchivedReplica(long clusterId, Replica replica, Recovery.Recovere
         if (result instanceof Result.Failed<CommandResult>(Failure failure)) {
             throw new IOException("cannot store the backup's timeline in the cluster: " + failure.detail());
         }
+    }
+
+    /// The store itself refuses writes after a rollback, if all members support that.
+    private int levelFor(TimelineCommand.BeginTenure command) {
+        StoreState store = replica.view().store();
+        boolean raises = store.lacks(command.losses()) != null && replica.processor.levelObstacle(FormatLevel.ROLLBACKS) == null
+                && replica.processor.levels().agreed(store, replica.processor::isActive) >= FormatLevel.ROLLBACKS;
+        return Math.max(raises ? FormatLevel.ROLLBACKS : FormatLevel.TIMELINES, store.level());
+    }
+
+    @Override
+    public void foundLosses(List<Ancestry.LostChanges> losses) {
+        replica.processor.upkeep.foundLosses(losses);
     }
 
     @Override

@@ -133,6 +133,10 @@ final class ClientRequests implements Requests {
             reply.failed(Failure.notApplied(ErrorCode.NO_SPACE, "the disk of " + MemberIds.member(self) + " is full"));
             return;
         }
+        // from that level on the store decides, so that a member that lags refuses nothing after the alarm has ended
+        if (processor.view().store().level() < FormatLevel.ROLLBACKS && command.changesData() && refusedAfterRollback(reply)) {
+            return;
+        }
         StoreRefusal full = addsData(command) ? fullStore(processor.view().store(), requestId != null) : null;
         if (full != null) {
             Failure failure = KeyWriteReply.failure(new WriteResult.WriteRefused(processor.view().store().revision(), full));
@@ -165,6 +169,9 @@ final class ClientRequests implements Requests {
     /// Why new data is rejected before it is proposed; null if the store decides. Only the store knows whether a command with a request id was
     /// applied before, but below [FormatLevel#INDEX_LIMITS] it does not know the limit on its index.
     private @Nullable StoreRefusal fullStore(StoreState store, boolean hasRequestId) {
+        if (processor.upkeep.isMakingRoom(store)) {
+            return null;
+        }
         if (!hasRequestId && !raisesSpaceAlarm() && store.isAtQuota()) {
             return StoreRefusal.STORE_FULL;
         }
@@ -258,7 +265,7 @@ final class ClientRequests implements Requests {
     }
 
     private void ownLease(long id, boolean renew, Reply<@Nullable LeaseTime> reply) {
-        if (refused(reply)) {
+        if (refused(reply) || refusedAfterRollback(reply)) {
             return;
         }
         Reply<@Nullable LeaseTime> admitted = limiter.admitRead(reply);
@@ -283,6 +290,19 @@ final class ClientRequests implements Requests {
     @Override
     public @Nullable Failure notServingReason() {
         return refusal(processor.conditions.first(Effects::refuses));
+    }
+
+    @Override
+    public @Nullable Failure outdatedReason() {
+        return refusal(processor.conditions.first(Effects::isOutdated));
+    }
+
+    private boolean refusedAfterRollback(Reply<?> reply) {
+        Failure failure = refusal(processor.conditions.first(Effects.ROLLED_BACK::equals));
+        if (failure != null) {
+            reply.failed(failure);
+        }
+        return failure != null;
     }
 
     static @Nullable Failure refusal(@Nullable MemberCondition condition) {

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<CommandResult> {
     public static final Failure READ_ONLY = Failure.notApplied(ErrorCode.READ_ONLY_COPY,
             "this cluster is a read-only copy of another one");
+    public static final Failure ROLLED_BACK = Failure.notApplied(ErrorCode.ROLLED_BACK,
+            "the cluster was rolled back, and lacks acknowledged writes that its archive holds, so it refuses writes");
 
     @Override
     public void answer(Result<CommandResult> answer) {
@@ -96,6 +98,7 @@ public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<Command
             case CORRUPT -> Failure.notApplied(ErrorCode.CORRUPT_ALARM,
                     "a client has raised the CORRUPT alarm, or a switch to a copy has fenced this cluster");
             case READ_ONLY -> READ_ONLY;
+            case ROLLED_BACK -> ROLLED_BACK;
             case NOT_FOLLOWING -> Failure.notApplied(ErrorCode.NOT_FOLLOWING, "the state of the copy or its leader has changed");
             case OTHER_HISTORY -> Failure.notApplied(ErrorCode.NOT_FOLLOWING, "the events do not follow from the copy's keys");
             case SEQUENCE_TOO_OLD ->

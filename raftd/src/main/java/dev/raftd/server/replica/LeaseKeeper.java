@@ -6,12 +6,13 @@ import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.Lease;
+import dev.raftd.server.kv.StoreRefusal;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.lease.CheckpointSchedule;
 import dev.raftd.server.lease.ExpiryCounter;
-import dev.raftd.server.lease.LeaseClock.LeaseTime;
 import dev.raftd.server.lease.LeaseClock;
+import dev.raftd.server.lease.LeaseClock.LeaseTime;
 import dev.raftd.server.lease.LeaseHolds;
 import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.reply.Failure;
@@ -49,7 +50,7 @@ final class LeaseKeeper {
     /// @return whether the next turn has new expiries to propose
     boolean expire() {
         // a leader that rejects renewals, or whose store is wrong, must not delete keys
-        if (!processor.isOpen()) {
+        if (!processor.mayChangeData()) {
             hasRefused = true;
             return false;
         }
@@ -88,7 +89,7 @@ final class LeaseKeeper {
         if (schedule == null || processor.view().store().level() < FormatLevel.LEASE_CHECKPOINTS) {
             return false;
         }
-        Command checkpoint = schedule.due(processor.tick(), !processor.isOpen() || processor.view().store().corruptAlarm());
+        Command checkpoint = schedule.due(processor.tick(), !processor.mayChangeData() || processor.view().store().corruptAlarm());
         if (checkpoint != null) {
             checkOwnsClock();
             processor.propose(checkpoint, answer -> schedule.completed(
@@ -120,20 +121,49 @@ final class LeaseKeeper {
                                 : new Result.Ok<>(copied == null ? null : new LeaseTime(id, copied.ttlSeconds(), copied.ttlSeconds())));
                     } else if (!processor.view().leads() || processor.view().term() != term) {
                         reply.failed(Failure.notApplied(ErrorCode.LEADER_CHANGED, "the leader changed during the lease lookup"));
-                    } else if (renew && !leases.renew(id, since)) {
-                        reply.ok(null);
-                    } else if (renew) {
-                        leases.whenRenewalIsSafe(id, isSafe -> reply.answer(isSafe
-                                ? new Result.Ok<>(leases.time(id))
-                                : new Result.Failed<>(
-                                        Failure.notApplied(ErrorCode.LEADER_CHANGED, "the leader could not commit the renewal"))));
+                    } else if (renew && leases.renew(id, since)) {
+                        leases.whenRenewalIsSafe(id, isSafe -> {
+                            if (isSafe) {
+                                answer(id, true, reply);
+                            } else {
+                                reply.failed(Failure.notApplied(ErrorCode.LEADER_CHANGED, "the leader could not commit the renewal"));
+                            }
+                        });
                     } else {
-                        reply.ok(leases.time(id));
+                        answer(id, renew, reply);
                     }
                 }
                 case Result.Failed<StoreView>(Failure failure) -> reply.failed(failure);
             }
         });
+    }
+
+    /// Reports a lease as gone only once its expiry is applied.
+    @SuppressWarnings("NullAway") // it does not see that the type argument is nullable
+    private void answer(long id, boolean renew, Reply<@Nullable LeaseTime> reply) {
+        Lease expiring = leases.expiring(id);
+        if (expiring == null) {
+            reply.ok(leases.time(id));
+        } else if (!processor.view().store().corruptAlarm()) {
+            processor.propose(new Command.ExpireLease(id, expiring.grantIndex(), processor.view().term()), _ -> {
+                if (exists(expiring)) {
+                    reply.failed(Failure.notApplied(ErrorCode.LEADER_CHANGED, "the leader could not commit the expiry of the lease"));
+                } else {
+                    reply.ok(null);
+                }
+            });
+        } else if (renew) {
+            reply.failed(KeyWriteReply.failure(new WriteResult.WriteRefused(0, StoreRefusal.CORRUPT)));
+        } else {
+            // as in etcd, an overdue lease has a negative time; the copy that has fenced this cluster waits for that
+            reply.ok(new LeaseTime(id, expiring.ttlSeconds(), -1));
+        }
+    }
+
+    private boolean exists(Lease lease) {
+        try (StoreView store = processor.view().reader().get()) {
+            return lease.equals(store.lease(lease.id()));
+        }
     }
 
     void runRequests() {

@@ -64,14 +64,16 @@ final class LevelNegotiation {
         if (agreed(store, isActive) >= needed) {
             return null;
         }
+        // A member that is down must not prolong the outage after a rollback. If it returns with an older release, it exits.
+        int exempt = needed == FormatLevel.ROLLBACKS ? 0 : -1;
         List<String> reasons = new ArrayList<>();
         for (long id : store.members().keySet()) {
             int level = id == self ? supported : levelOfPeer(id, isActive);
-            if (level < needed) {
+            if (level < needed && level != exempt) {
                 reasons.add(reason(id, level));
             }
         }
-        return refusal(needed, String.join(", and ", reasons));
+        return reasons.isEmpty() ? null : refusal(needed, String.join(", and ", reasons));
     }
 
     /// Null unless the leader's handshake shows that it does not support a level.
@@ -89,6 +91,7 @@ final class LevelNegotiation {
         String feature = switch (needed) {
             case FormatLevel.LIMITS -> "the first limit";
             case FormatLevel.SWITCH -> "forwarding or a switch";
+            case FormatLevel.ROLLBACKS -> "accepting a rollback";
             default -> "a new timeline";
         };
         return Failure.notApplied(ErrorCode.UPGRADE_PENDING, feature + " needs format level " + needed + " on all members, but " + reason);

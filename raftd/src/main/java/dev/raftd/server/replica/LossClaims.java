@@ -3,56 +3,47 @@ package dev.raftd.server.replica;
 import dev.raftd.condition.Effects;
 import dev.raftd.condition.MemberCondition;
 import dev.raftd.quorum.MajorityConfig;
-import dev.raftd.raft.Storage;
+import dev.raftd.raftpb.Entry;
+import dev.raftd.raftpb.EntryType;
 import dev.raftd.server.incarnation.Incarnation;
-import dev.raftd.server.kv.MemberInfo;
+import dev.raftd.server.kv.Command;
+import dev.raftd.server.kv.CommandCodec;
+import dev.raftd.server.kv.CommandCodec.DecodedEntry;
+import dev.raftd.server.kv.FollowCommand;
+import dev.raftd.server.kv.LimitCommand;
 import dev.raftd.server.kv.StoreState;
-import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.repair.PeerState;
-import dev.raftd.server.reply.Result;
+import dev.raftd.server.replica.ClaimRules.Outcome;
+import dev.raftd.server.replica.ClaimRules.Witness;
+import dev.raftd.server.storage.PartingMarks;
+import dev.raftd.server.storage.PartingMarks.Mark;
 import dev.raftd.server.storage.Recovery;
+import dev.raftd.server.storage.SegmentedLog;
 import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.storage.Verdicts;
+import java.math.BigInteger;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what follows if a peer claims that this member has lost data. Thread-safe.
-///
-/// A member that has served writes on its present data did so with a majority, which a lone witness must not stop. Both then have writes
-/// that the other lacks, so they keep running apart, and an operator chooses. Any other member stops.
+/// Gathers the facts on which the [ClaimRules] decide, and carries out their outcome. Thread-safe.
 @NullMarked
 public final class LossClaims {
     /// A peer repeats its handshake at least once a second.
     private static final long QUIET_MILLIS = 10_000;
+    private static final long READ_BYTES = 64 << 10;
+    private static final Pattern WITNESS = Pattern.compile("member (\\d{1,20}) knows .*");
 
     /// What the witness knows about this member.
     public enum Claim {
         OTHER_DIRECTORY,
         LATER_START,
         REMOVAL
-    }
-
-    /// Whether this member has served writes on the data that a claim disputes.
-    private enum Writes {
-        SOME,
-        NONE,
-        /// The log has entries that are not applied yet.
-        UNKNOWN
-    }
-
-    /// What a linearizable read says about this member.
-    private enum Membership {
-        MEMBER,
-        REMOVED,
-        READING,
-        READ_FAILED
     }
 
     public interface Witnesses {
@@ -62,15 +53,16 @@ public final class LossClaims {
     }
 
     private final Replica replica;
-    private final Storage log;
+    private final SegmentedLog log;
     private final Verdicts verdicts;
     private final String dataDir;
     private final Supplier<? extends Witnesses> witnesses;
     private final long lastIndexAtStart;
-    private final CompletableFuture<Long> revisionAtStart;
-    private final Set<Long> witnessesOfRemoval = ConcurrentHashMap.newKeySet();
-    /// By the witness of a removal.
-    private final Map<Long, CompletableFuture<Membership>> membershipAfterClaim = new ConcurrentHashMap<>();
+    private final PartingMarks marks;
+    /// The peers that reject this member.
+    private final Set<Long> rejecting = ConcurrentHashMap.newKeySet();
+    /// The marks after which a client's change was found.
+    private final Set<Mark> writtenAfter = ConcurrentHashMap.newKeySet();
     /// When a second cluster last showed itself. Guarded by this, like the next field.
     private long seenTick;
     private long seenWitness;
@@ -83,7 +75,14 @@ public final class LossClaims {
         log = stored.log();
         verdicts = stored.verdicts();
         lastIndexAtStart = log.lastIndex();
-        revisionAtStart = replica.recovered().thenApply(_ -> replica.revision());
+        marks = verdicts.marks();
+        marks.start(new Mark(log.initialState().hardState().term(), lastIndexAtStart), lastIndexAtStart >= log.firstIndex());
+        String verdict = verdicts.read(Verdicts.Kind.FOUNDED_TWICE);
+        if (verdict != null) {
+            Matcher witness = WITNESS.matcher(verdict);
+            replica.conditions()
+                    .raise(new MemberCondition.FoundedTwice(witness.matches() ? new BigInteger(witness.group(1)).longValue() : 0, dataDir));
+        }
     }
 
     public long lastIndexAtStart() {
@@ -102,71 +101,24 @@ public final class LossClaims {
         return known != null && known.directoryId() == sender.directoryId() && !known.equals(sender) ? state.acknowledgedIndex() : 0;
     }
 
+    /// This member has accepted a peer's handshake, so they have one history. Blocks.
+    public void met(long peer) {
+        rejecting.remove(peer);
+        store(() -> marks.met(peer, replica::isRemoved));
+    }
+
     /// Whether this member must stop, because a configured peer has rejected its handshake. If not, the peer repeats its claim. Blocks.
     public boolean mustStop(long witness, Claim claim) {
-        if (claim == Claim.REMOVAL) {
-            if (!revisionAtStart.isDone()) {
-                return false;
-            }
-            witnessesOfRemoval.add(witness);
-            if (!isAbsentVoter(witness) || !canHaveMajority()) {
-                return acceptsRemoval(witness);
-            }
+        rejecting.add(witness);
+        boolean hasWrites = hasWrites(witness, claim);
+        Outcome outcome = carryOut(witness, new ClaimRules(claim, Witness.DIALED, hasWrites, hasWrites && isDisowned(witness, claim)));
+        if (outcome == Outcome.RUN_APART) {
+            store(() -> marks.parted(witness));
         }
-        Writes writes = writes(witness, claim);
-        if (writes != Writes.SOME) {
-            return writes == Writes.NONE;
-        }
-        if (followsSameLeader(witness)) {
-            return true;
-        }
-        if (claim == Claim.LATER_START) {
-            remember(witness);
-        }
-        secondClusterSeen(witness);
-        return false;
+        return outcome != Outcome.RUN_APART;
     }
 
-    /// Any member of this member's own cluster may report its removal. But if a linearizable read, begun after the claim, still finds this
-    /// member, then the removal belongs to a history that was rolled back.
-    private boolean acceptsRemoval(long witness) {
-        long leader = replica.leader();
-        if (replica.conditions().has(Effects.REMOVED) || leader == witness || writes(witness, Claim.LATER_START) == Writes.NONE) {
-            return true;
-        }
-        if (!verdicts.isDisputedBy(witness)) {
-            switch (membershipAfterClaim.computeIfAbsent(witness, _ -> readMembership()).getNow(Membership.READING)) {
-                case MEMBER -> remember(witness);
-                case REMOVED -> {
-                    return true;
-                }
-                case READING -> {
-                    return leader == 0 && !canHaveMajority();
-                }
-                case READ_FAILED -> {
-                    // the next claim reads again; no leader talks to a member that was really removed
-                    membershipAfterClaim.remove(witness);
-                    return leader == 0 || !replica.processor.isActive(leader);
-                }
-            }
-        }
-        secondClusterSeen(witness);
-        return false;
-    }
-
-    private CompletableFuture<Membership> readMembership() {
-        CompletableFuture<Membership> membership = new CompletableFuture<>();
-        replica.requests().read(false, result -> {
-            try (StoreView view = result instanceof Result.Ok<StoreView>(StoreView read) ? read : null) {
-                membership.complete(view == null
-                        ? Membership.READ_FAILED
-                        : view.membership().members().containsKey(self()) ? Membership.MEMBER : Membership.REMOVED);
-            }
-        });
-        return membership;
-    }
-
-    /// A handshake has made the claim. Any client could send that, so it never stops a member that has served writes.
+    /// A handshake has made the claim. Blocks.
     ///
     /// @return whether the sender should learn that two clusters exist
     public boolean disputes(long sender, Claim claim) {
@@ -174,46 +126,69 @@ public final class LossClaims {
         if (!store.members().containsKey(self()) || store.wasRemoved(sender)) {
             return false;
         }
-        Writes writes = writes(sender, claim);
-        // a member of the configuration is dialed, and its rejection stops this member
-        boolean isStranger = claim == Claim.OTHER_DIRECTORY && !store.members().containsKey(sender) && replica.recovered().isDone();
-        if (isStranger && writes == Writes.NONE && store.members().size() == 1) {
-            foundedTwice(sender);
-        } else if (writes == Writes.SOME || (isStranger && writes == Writes.NONE)) {
-            secondClusterSeen(sender);
-        }
-        return writes == Writes.SOME;
+        boolean isStranger = !store.members().containsKey(sender) && replica.recovered().isDone();
+        Witness witness = isStranger ? Witness.CALLING_STRANGER : Witness.CALLING_MEMBER;
+        return carryOut(sender, new ClaimRules(claim, witness, hasWrites(sender, claim), false)) == Outcome.RUN_APART;
     }
 
-    private Writes writes(long witness, Claim claim) {
-        boolean isReplayed = revisionAtStart.isDone();
-        StoreState store = replica.view().store();
-        boolean hasWritten = isReplayed && store.revision() > revisionAtStart.join() && store.appliedIndex() > lastIndexAtStart;
-        if (claim == Claim.LATER_START) {
-            // the data has no mark where the lost start branched off, so only the writes of this process count
-            return hasWritten || verdicts.isDisputedBy(witness) ? Writes.SOME : Writes.NONE;
+    private Outcome carryOut(long witness, ClaimRules rules) {
+        Outcome outcome = rules.outcome();
+        switch (outcome) {
+            case RUN_APART -> secondClusterSeen(witness);
+            case REFUSE, REFUSE_AND_STOP -> foundedTwice(witness);
+            case WAIT, STOP -> {}
         }
-        // a restored store begins with a snapshot that has data, but before its first leader it has applied no entry and has no client URL
-        boolean hasOwnData = log.firstIndex() == 1 || store.appliedIndex() >= log.firstIndex()
-                || store.members().values().stream().anyMatch(member -> member.clientUrls() != null);
-        if (hasWritten || (hasOwnData && !store.isUnused())) {
-            return Writes.SOME;
-        }
-        boolean hasSeenElection = log.initialState().hardState().term() > 1;
-        return hasSeenElection && log.lastIndex() > store.appliedIndex() ? Writes.UNKNOWN : Writes.NONE;
+        return outcome;
     }
 
-    /// Whether a voter has never run in this member's cluster.
-    private boolean isAbsentVoter(long peer) {
-        MemberView view = replica.view();
-        MemberInfo member = view.store().members().get(peer);
-        return !replica.conditions().has(Effects.REMOVED) && member != null && member.clientUrls() == null && view.isVoter(peer);
+    /// An entry counts even if it is not known to be committed, because its leader may have acknowledged it. So does a part of the log that
+    /// is gone.
+    private boolean hasWrites(long witness, Claim claim) {
+        Mark mark = claim == Claim.OTHER_DIRECTORY ? marks.ofDirectory() : marks.of(witness);
+        if (writtenAfter.contains(mark) || findsWriteAfter(mark)) {
+            writtenAfter.add(mark);
+            return true;
+        }
+        return false;
     }
 
-    /// Whether a majority remains without the witnesses of a removal. If not, they only seem absent, because this data is an early copy.
-    private boolean canHaveMajority() {
+    private boolean findsWriteAfter(Mark mark) {
+        long base = log.firstIndex() - 1;
+        long next = Math.min(mark.index(), log.lastIndex()) + 1;
+        while (next - 1 > base && log.term(next - 1) > mark.term()) {
+            next--;
+        }
+        if (mark.precedes(log.term(base), base)) {
+            return true;
+        }
+        List<Entry> entries = log.entriesFrom(next, READ_BYTES);
+        while (entries != null && !entries.isEmpty() && entries.stream().noneMatch(LossClaims::isClientChange)) {
+            entries = log.entriesFrom(entries.getLast().index() + 1, READ_BYTES);
+        }
+        return entries == null || !entries.isEmpty();
+    }
+
+    /// The founders' own entries have the term 1.
+    private static boolean isClientChange(Entry entry) {
+        if (entry.type() != EntryType.NORMAL || entry.data().length == 0) {
+            return entry.type() != EntryType.NORMAL && entry.term() > 1;
+        }
+        return !(CommandCodec.decode(entry.data()) instanceof DecodedEntry.DecodedCommand decoded)
+                || switch (decoded.proposal().command()) {
+                    case Command.CheckpointLeases _,Command.Compact _ -> false;
+                    case LimitCommand _,FollowCommand.CopyEvents _ -> true;
+                    case Command other -> other.changesData();
+                };
+    }
+
+    /// A peer that this process has met has the same history, so a removal that it reports is real.
+    private boolean isDisowned(long witness, Claim claim) {
+        if (claim == Claim.REMOVAL && (marks.hasMet(witness) || replica.conditions().has(Effects.REMOVED))) {
+            return true;
+        }
         List<Long> voters = replica.view().conf().voters();
-        return voters.stream().filter(voter -> !witnessesOfRemoval.contains(voter)).count() >= MajorityConfig.quorum(voters.size());
+        long remaining = voters.stream().filter(voter -> !rejecting.contains(voter)).count();
+        return (replica.recovered().isDone() && remaining < MajorityConfig.quorum(voters.size())) || followsSameLeader(witness);
     }
 
     /// If so, the witness belongs to this member's own majority. Both sides are asked, because a paused witness remembers its old leader.
@@ -224,13 +199,13 @@ public final class LossClaims {
         return ofWitness != null && ofWitness.members().stream().anyMatch(member -> member.leader() && member.id() == leader);
     }
 
-    private void remember(long witness) {
+    /// On a full disk, the next handshake tries again.
+    private void store(Runnable change) {
         try {
-            if (!verdicts.isDisputedBy(witness)) {
-                verdicts.storeDispute(witness);
+            if (!replica.conditions().any(Effects::isWithdrawn)) {
+                change.run();
             }
         } catch (StorageException e) {
-            // on a full disk, the next claim tries again
             if (e.code() != StorageException.StorageFault.NO_SPACE) {
                 replica.fatal.halt(e);
             }
@@ -243,20 +218,25 @@ public final class LossClaims {
         // with several witnesses, the alarm keeps its text
         seenWitness = seenWitness == 0 ? witness : seenWitness;
         replica.conditions().raise(new MemberCondition.SecondCluster(seenWitness));
-        replica.conditions().clear(Effects.FOUNDED_TWICE);
     }
 
     private synchronized void foundedTwice(long witness) {
-        seenTick = replica.processor.tick();
-        replica.conditions().raise(new MemberCondition.FoundedTwice(witness, dataDir));
+        if (!replica.conditions().has(Effects.FOUNDED_TWICE)) {
+            replica.conditions().raise(new MemberCondition.FoundedTwice(witness, dataDir));
+        }
+        store(() -> {
+            if (!verdicts.has(Verdicts.Kind.FOUNDED_TWICE)) {
+                verdicts.store(Verdicts.Kind.FOUNDED_TWICE,
+                        "member " + Long.toUnsignedString(witness) + " knows this member with another directory");
+            }
+        });
     }
 
-    /// Ends the conditions once their witnesses have stopped.
+    /// Ends the alarm about a second cluster once its witnesses have stopped.
     synchronized void endIfQuiet() {
         if ((replica.processor.tick() - seenTick) * replica.config.timing().tickMillis() > QUIET_MILLIS) {
             seenWitness = 0;
             replica.conditions().clear(Effects.SECOND_CLUSTER);
-            replica.conditions().clear(Effects.FOUNDED_TWICE);
         }
     }
 

@@ -286,6 +286,11 @@ final class ReadyProcessor implements ReadyHandler {
         return refusal() == null;
     }
 
+    /// Whether this member may compact the store and end leases by itself.
+    boolean mayChangeData() {
+        return isOpen() && !conditions.has(Effects.ROLLED_BACK);
+    }
+
     long deadline() {
         return tick + config.limits().requestTimeoutTicks();
     }
@@ -653,6 +658,7 @@ final class ReadyProcessor implements ReadyHandler {
         Invariant.check(view.store().appliedIndex() >= before, "the store goes back from index %d to %d", before,
                 view.store().appliedIndex());
         events.applied(view);
+        upkeep.reportOutdated(view.store());
         startLeaseClock();
         reads.applied(view.store().appliedIndex());
         if (membersMayDiffer) {

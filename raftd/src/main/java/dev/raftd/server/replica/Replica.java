@@ -537,6 +537,11 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         return processor.view().leader();
     }
 
+    /// Whether old versions are compacted before they make puts fail.
+    public boolean historyGivesWay() {
+        return processor.upkeep.historyGivesWay(view().store());
+    }
+
     public ExpiryCounter expiries() {
         return processor.leases().expiries();
     }

@@ -85,16 +85,17 @@ public record ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming ti
 
     /// How much history the store keeps, and its maximum size.
     ///
-    /// @param millis      how long old versions are kept; 0 for no time limit
-    /// @param revisions   number of revisions to keep; 0 for no limit
-    /// @param oldBytesMax size of old versions above which they are compacted earlier; 0 for no limit except the quota
-    /// @param quotaBytes  size of the store above which it rejects new data; 0 for no limit
-    /// @param fullStore   how the member treats a full store
-    public record StoreLimits(long millis, long revisions, long oldBytesMax, long quotaBytes, FullStore fullStore, ValueSettings values) {
+    /// @param millis             how long old versions are kept; 0 for no time limit
+    /// @param revisions          number of revisions to keep; 0 for no limit
+    /// @param isDefaultRetention whether no user has asked for this history, so that it gives way before puts would fail
+    /// @param quotaBytes         size of the store above which it rejects new data; 0 for no limit
+    /// @param fullStore          how the member treats a full store
+    public record StoreLimits(long millis, long revisions, boolean isDefaultRetention, long quotaBytes, FullStore fullStore,
+            ValueSettings values) {
         /// Disables automatic compaction.
         public static final StoreLimits ALL = new StoreLimits(0, 0, 0);
 
-        /// Whether a store at its quota raises the NOSPACE alarm instead of being compacted. During an upgrade from release cf918151, the
+        /// Whether a store at its quota raises the NOSPACE alarm. During an upgrade from release cf918151, the
         /// quota is what that release's heap holds; an alarm there would block writes far below the configured one.
         boolean raisesAlarm(StoreState store) {
             boolean isLowered = exceedsIndexLimit() && store.level() <= FormatLevel.BASE && store.quotaBytes() < quotaBytes;
@@ -107,13 +108,13 @@ public record ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming ti
         }
 
         /// Limits for a store whose index has no limit.
-        public StoreLimits(long millis, long revisions, long oldBytesMax, long quotaBytes, FullStore fullStore) {
-            this(millis, revisions, oldBytesMax, quotaBytes, fullStore, ValueSettings.of(0, 1 << 20));
+        public StoreLimits(long millis, long revisions, boolean isDefaultRetention, long quotaBytes, FullStore fullStore) {
+            this(millis, revisions, isDefaultRetention, quotaBytes, fullStore, ValueSettings.of(0, 1 << 20));
         }
 
-        /// Limits for a store that is compacted early when it is full.
+        /// Limits for a store that keeps this history, and raises no NOSPACE alarm.
         public StoreLimits(long millis, long revisions, long quotaBytes) {
-            this(millis, revisions, 0, quotaBytes, FullStore.COMPACT);
+            this(millis, revisions, false, quotaBytes, FullStore.REFUSE);
         }
     }
 
@@ -129,11 +130,11 @@ public record ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming ti
         }
     }
 
-    /// What a member does to keep the store below its quota.
+    /// What a member does with a write that exceeds the quota.
     public enum FullStore {
-        /// It discards old versions early. A full store accepts data again as soon as it has space.
-        COMPACT,
-        /// It keeps old versions. A write that exceeds the quota raises a NOSPACE alarm, which a client must clear, as in etcd.
+        /// It refuses the write. A full store accepts data again as soon as it has space.
+        REFUSE,
+        /// It also raises a NOSPACE alarm, which a client must clear, as in etcd.
         ALARM
     }
 

@@ -138,6 +138,11 @@ public interface Requests {
     @Nullable
     Failure notServingReason();
 
+    /// Why the store is known to lack acknowledged writes, although this member serves requests; null if nothing shows that.
+    default @Nullable Failure outdatedReason() {
+        return null;
+    }
+
     /// Whether the last published store is a copy of another cluster.
     default boolean isCopy() {
         return false;

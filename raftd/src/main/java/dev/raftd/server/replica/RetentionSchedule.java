@@ -32,8 +32,8 @@ final class RetentionSchedule {
         stepTicks = Math.ceilDiv(intervalMillis, STEPS_PER_INTERVAL * tickMillis);
         long stepMillis = Math.max(1, stepTicks) * tickMillis;
         stepsLeft = Math.ceilDiv(millis, stepMillis);
-        // only the default of `raftd start` limits the size; etcd's schedule would double its memory
-        boolean isDefault = limits.oldBytesMax() > 0;
+        // etcd's schedule would double the memory of the default
+        boolean isDefault = limits.isDefaultRetention();
         intervalSteps = isDefault ? 1 : Math.ceilDiv(intervalMillis, stepMillis);
         // etcd keeps one step more than the retention
         samplesMax = isDefault ? stepsLeft : stepsLeft + 1;

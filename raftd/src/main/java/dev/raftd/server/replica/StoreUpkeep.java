@@ -7,20 +7,23 @@ import dev.raftd.condition.Effects;
 import dev.raftd.condition.MemberCondition;
 import dev.raftd.condition.MemberCondition.StoreFull;
 import dev.raftd.condition.MemberCondition.StoreFull.Reason;
+import dev.raftd.server.kv.Ancestry.LostChanges;
 import dev.raftd.server.kv.Command;
+import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.MemberInfo;
 import dev.raftd.server.kv.StoreAlarm;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.reply.Failure;
-import dev.raftd.tracker.ProgressState;
+import dev.raftd.server.storage.Identity;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Proposes the commands that keep the store up to date, and reports a store that rejects writes. Confined to the raft loop,
-/// except for [#hasLed].
+/// Proposes the commands that keep the store up to date, and reports a store that rejects writes or is outdated. Confined to the raft
+/// loop, unless a method says otherwise.
 final class StoreUpkeep {
     private static final Logger LOG = LoggerFactory.getLogger(StoreUpkeep.class);
     /// Number of old versions that a compaction drops per tick. It drops the old versions of a key together, so it may exceed this.
@@ -39,6 +42,7 @@ final class StoreUpkeep {
     private boolean announcing;
     private boolean compacting;
     private volatile boolean hasLed;
+    private volatile List<LostChanges> unstoredLosses = List.of();
 
     StoreUpkeep(ReadyProcessor processor, ReadyProcessor.ReplicaParts parts, Applier applier) {
         this.processor = processor;
@@ -54,19 +58,22 @@ final class StoreUpkeep {
         StoreState store = processor.view().store();
         compaction.ticked(now, store.revision());
         try (StoreView view = processor.view().reader().get()) {
-            compaction.observe(AutoCompaction.ApiServer.of(view), sendsSnapshot());
+            compaction.observe(AutoCompaction.ApiServer.of(view));
         }
         applier.continueCompaction(COMPACTED_PER_TICK);
         compactIfDue();
         reportAlarms(store);
+        reportOutdated(store);
     }
 
-    private boolean sendsSnapshot() {
-        boolean[] sends = {false};
-        if (processor.view().leads()) {
-            parts.raft().withProgress((_, progress) -> sends[0] |= progress.state() == ProgressState.SNAPSHOT);
-        }
-        return sends[0];
+    /// See [AutoCompaction#givesWay]. Any thread.
+    boolean historyGivesWay(StoreState store) {
+        return compaction.givesWay(store);
+    }
+
+    /// See [AutoCompaction#isMakingRoom]. Any thread.
+    boolean isMakingRoom(StoreState store) {
+        return compaction.isMakingRoom(store);
     }
 
     /// Call it after entries were applied, and before their clients get an answer.
@@ -100,12 +107,41 @@ final class StoreUpkeep {
             Reason reason = 2 * store.countedBytes() < store.quotaBytes() ? Reason.ALARM_WITH_ROOM : Reason.ALARM;
             conditions
                     .raise(new StoreFull(store.corruptAlarm() ? Reason.ALARM_AND_FENCE : reason, store.countedBytes(), store.quotaBytes()));
+        } else if (compaction.isMakingRoom(store)) {
+            conditions.clear(Effects.STORE_FULL);
         } else if (store.isIndexFull(indexBytesMax(store))) {
             conditions.raise(new StoreFull(Reason.INDEX, store.countedIndexBytes(), indexBytesMax(store)));
         } else if (!config.history().raisesAlarm(store) && store.isAtQuota()) {
             conditions.raise(new StoreFull(Reason.QUOTA, store.countedBytes(), store.quotaBytes()));
         } else {
             conditions.clear(Effects.STORE_FULL);
+        }
+    }
+
+    /// Reports the losses that this member has found as the leader, but that the store does not know yet. Any thread.
+    void foundLosses(List<LostChanges> losses) {
+        unstoredLosses = losses;
+    }
+
+    /// Call it before reads of a new state are answered.
+    void reportOutdated(StoreState store) {
+        if (store.appliedIndex() < startCommit) {
+            return;
+        }
+        LostChanges loss = store.lacks(store.ancestry().losses());
+        loss = loss == null ? store.lacks(unstoredLosses) : loss;
+        FollowState follow = store.follow();
+        boolean hasStopped = follow != null && follow.phase() == FollowState.Phase.STOPPED;
+        setCondition(Effects.ROLLED_BACK, loss == null ? null : new MemberCondition.RolledBack(Identity.hex(loss.timeline())));
+        setCondition(Effects.COPY_STOPPED, hasStopped ? new MemberCondition.CopyStopped(store.revision()) : null);
+    }
+
+    private void setCondition(Effects row, @Nullable MemberCondition condition) {
+        Conditions conditions = parts.instruments().conditions();
+        if (condition != null) {
+            conditions.raise(condition);
+        } else if (conditions.has(row)) {
+            conditions.clear(row);
         }
     }
 
@@ -129,11 +165,11 @@ final class StoreUpkeep {
     }
 
     void compactIfDue() {
-        if (!processor.view().leads() || applier.term() != processor.view().term() || !processor.isOpen() || compacting
+        if (!processor.view().leads() || applier.term() != processor.view().term() || !processor.mayChangeData() || compacting
                 || processor.view().store().isCopy()) {
             return;
         }
-        compaction.leads(applier.term(), processor.view().store());
+        compaction.leads(applier.term());
         AutoCompaction.Due due = compaction.due(processor.view().store());
         if (due.early() != null && levelObstacle(FormatLevel.FREE_TOMBSTONES) == null && freesTombstones(processor.view().store())) {
             // a store that was restored or filled within one tick may have room at the new level

@@ -34,8 +34,16 @@ public final class ArchiveReader {
     private final ScratchSpace space;
     private final Consumer<ArchiveProgress> progress;
     private final Map<ArchivedTimeline, TimelineReader> readers = new HashMap<>();
+    /// Whether the timeline is the newest one only because none was named.
+    private final boolean isGuessed;
 
     ArchiveReader(ArchiveTarget target, TimelineTree tree, Ancestor followed, ScratchSpace space, Consumer<ArchiveProgress> progress) {
+        this(target, tree, followed, false, space, progress);
+    }
+
+    private ArchiveReader(ArchiveTarget target, TimelineTree tree, Ancestor followed, boolean isGuessed, ScratchSpace space,
+            Consumer<ArchiveProgress> progress) {
+        this.isGuessed = isGuessed;
         this.target = target;
         this.tree = tree;
         this.space = space;
@@ -57,7 +65,7 @@ public final class ArchiveReader {
         progress.accept(new ArchiveProgress("listing the archive", 0, 0));
         TimelineTree tree = ArchiveFiles.call(() -> TimelineTree.read(target));
         ArchivedTimeline chosen = timeline == null ? ArchiveFiles.call(() -> tree.newest(target)) : named(tree, timeline);
-        return new ArchiveReader(target, tree, new Ancestor(chosen, StorePoint.UNBOUNDED), space, progress);
+        return new ArchiveReader(target, tree, new Ancestor(chosen, StorePoint.UNBOUNDED), timeline == null, space, progress);
     }
 
     private static ArchivedTimeline named(TimelineTree tree, String id) throws RecoveryException {
@@ -79,7 +87,7 @@ public final class ArchiveReader {
         TimelineTree earlier = new TimelineTree(tree.timelines().stream().filter(each -> !each.equals(later)).toList(), tree.ownerText(),
                 tree.ownerFault());
         ArchivedTimeline chosen = timeline().equals(later) ? ArchiveFiles.call(() -> earlier.newest(target)) : timeline();
-        return new ArchiveReader(target, earlier, new Ancestor(chosen, StorePoint.UNBOUNDED), space, progress);
+        return new ArchiveReader(target, earlier, new Ancestor(chosen, StorePoint.UNBOUNDED), isGuessed, space, progress);
     }
 
     ArchiveTarget target() {
@@ -194,7 +202,7 @@ public final class ArchiveReader {
         List<ArchivedTimeline> others = new ArrayList<>();
         for (ArchivedTimeline other : tree.timelines()) {
             RestorableRange range = moment instanceof RestoreTarget.AtEnd ? reader(other).lastRange() : reader(other).rangeOf(moment);
-            long sharedIndex = sharedIndex(other);
+            long sharedIndex = shared(other).index();
             if (range != null && range.lastIndex() > sharedIndex
                     && (found == null || found.index() > sharedIndex || moment instanceof RestoreTarget.AtEnd)) {
                 others.add(other);
@@ -203,15 +211,29 @@ public final class ArchiveReader {
         return others;
     }
 
-    private long sharedIndex(ArchivedTimeline other) {
+    boolean isGuessed() {
+        return isGuessed;
+    }
+
+    /// Whether another timeline would give another store for the moment, or has ended before it.
+    boolean differsAt(ArchivedTimeline other, RestoreTarget moment) throws RecoveryException {
+        RestorableRange last = reader(other).lastRange();
+        return last != null && switch (moment) {
+            case RestoreTarget.AtRevision(long revision) -> revision > shared(other).revision() && reader(other).rangeOf(moment) != null;
+            case RestoreTarget.AtTime(long millis) -> millis >= Math.min(last.completeMillis() + 1, timeline().startedMillis());
+            case RestoreTarget.AtEnd() -> true;
+        };
+    }
+
+    private StorePoint shared(ArchivedTimeline other) {
         for (Ancestor theirs : tree.lineage(other, StorePoint.UNBOUNDED)) {
             for (Ancestor ours : lineage) {
                 if (ours.timeline().equals(theirs.timeline())) {
-                    return ours.limit().min(theirs.limit()).index();
+                    return ours.limit().min(theirs.limit());
                 }
             }
         }
-        return 0;
+        return StorePoint.ORIGIN;
     }
 
     private RecoveryException outside(RestoreTarget moment) throws RecoveryException {

@@ -8,8 +8,8 @@ import dev.raftd.server.archive.ArchivedTimeline.BranchCause;
 import dev.raftd.server.recovery.BackupRestore;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
+import dev.raftd.server.recovery.SeenRevision;
 import dev.raftd.server.recovery.TargetDirectory;
-import dev.raftd.server.recovery.TargetDirectory.RevisionBump;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -75,19 +75,16 @@ public final class ArchiveRestore {
 
     /// Returns null, and creates nothing, if a cluster id is required and the restore would give another one.
     private @Nullable List<String> create(ArchiveReader archive, @Nullable Long clusterId) throws RecoveryException {
-        try (RestoredMoment restored = RestoredMoment.of(archive, moment)) {
+        try (RestoredMoment restored = RestoredMoment.of(archive, moment, target.founders().peerUrls())) {
             ArchiveReplay replay = restored.replay();
-            TargetDirectory bumped = mayRaiseBump ? beyond(restored.lostRevisions(), target) : target;
+            String source = "the archive " + archive.target().location();
+            TargetDirectory bumped = (mayRaiseBump ? target.bumpedBeyond(restored.lostRevisions()) : target)
+                    .knowing(new SeenRevision(replay.revision() + restored.lostRevisions(), source, false));
             BackupRestore.FormerStore former = new BackupRestore.FormerStore(replay.store(), replay.term(), replay.timeline().clusterId(),
-                    "the archive " + archive.target().location(), restored.details());
+                    source, restored.details());
             return clusterId == null || clusterId == BackupRestore.clusterId(former, bumped)
                     ? BackupRestore.run(former, bumped, progress)
                     : null;
         }
-    }
-
-    static TargetDirectory beyond(long lostRevisions, TargetDirectory target) {
-        return new TargetDirectory(target.path(), target.opener(), target.founders(),
-                new RevisionBump(RestoredMoment.bumpBeyond(lostRevisions), target.bump().markCompacted()), target.time());
     }
 }

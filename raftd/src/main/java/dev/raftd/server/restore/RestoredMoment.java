@@ -2,10 +2,14 @@ package dev.raftd.server.restore;
 
 import dev.raftd.server.archive.ArchivedTimeline;
 import dev.raftd.server.archive.CommitTime;
+import dev.raftd.server.archive.TimelineSites;
+import dev.raftd.server.kv.Ancestry.LostChanges;
 import dev.raftd.server.kv.Ancestry.StorePoint;
 import dev.raftd.server.kv.FoundingStore;
+import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.recovery.RecoveryException;
-import dev.raftd.server.recovery.TargetDirectory.RevisionBump;
+import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
+import dev.raftd.server.storage.Identity;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,10 +18,18 @@ import java.util.List;
 /// @param details       lines for the report
 /// @param lostRevisions how many later revisions the archive shows
 public record RestoredMoment(ArchiveReplay replay, List<String> details, long lostRevisions) implements AutoCloseable {
-    public static RestoredMoment of(ArchiveReader archive, RestoreTarget moment) throws RecoveryException {
+    /// @param peerUrls those of the new cluster, as far as they are known
+    public static RestoredMoment of(ArchiveReader archive, RestoreTarget moment, List<String> peerUrls) throws RecoveryException {
+        TimelineSites sites = ArchiveFiles.call(() -> TimelineSites.read(archive.target(), archive.tree()));
+        if (archive.isGuessed()) {
+            requireEvident(archive, moment, sites.alternativesTo(archive.timeline().label(), peerUrls));
+        }
         TimelineReader.TimePosition position = moment instanceof RestoreTarget.AtTime(long millis) ? archive.locate(millis) : null;
         ArchiveReplay replay = position == null ? archive.replayTo(moment) : position.replay();
         try {
+            if (archive.isGuessed() && moment instanceof RestoreTarget.AtEnd) {
+                requireNoOpenLoss(archive, replay.store().publish());
+            }
             List<String> details = new ArrayList<>(describe(replay));
             if (moment instanceof RestoreTarget.AtRevision) {
                 details.add("users and leases are those of that entry; they can change later without a new revision");
@@ -27,15 +39,40 @@ public record RestoredMoment(ArchiveReplay replay, List<String> details, long lo
                         + "does not know its exact time, because the leader changed or restarted");
             }
             details.addAll(timelines(archive, moment, replay));
-            // clients may have seen the revisions of any timeline
-            long lastRevision = ArchiveFiles.call(() -> archive.tree().tails(archive.target())).values().stream()
-                    .mapToLong(tail -> tail.last().revision()).max().orElseThrow();
             FoundingStore.markReplayed(replay.store(), replay.timeline().id());
-            return new RestoredMoment(replay, details, lastRevision - replay.revision());
+            return new RestoredMoment(replay, details, sites.lastRevision() - replay.revision());
         } catch (RecoveryException | RuntimeException e) {
             replay.close();
             throw e;
         }
+    }
+
+    private static void requireEvident(ArchiveReader archive, RestoreTarget moment, List<ArchivedTimeline> alternatives)
+            throws RecoveryException {
+        List<ArchivedTimeline> others = new ArrayList<>();
+        for (ArchivedTimeline other : alternatives) {
+            if (archive.differsAt(other, moment)) {
+                others.add(other);
+            }
+        }
+        if (!others.isEmpty()) {
+            throw notEvident(archive, "ran at other peer URLs, perhaps as a rehearsal", ArchiveReader.labels(others), "an earlier cluster");
+        }
+    }
+
+    private static void requireNoOpenLoss(ArchiveReader archive, StoreState store) throws RecoveryException {
+        LostChanges loss = store.lacks(store.ancestry().losses());
+        if (loss != null) {
+            throw notEvident(archive, "began with a rollback that no operator has accepted", Identity.hex(loss.timeline()),
+                    "the lost writes");
+        }
+    }
+
+    private static RecoveryException notEvident(ArchiveReader archive, String doubt, String others, String purpose) {
+        String newest = archive.timeline().label();
+        return new RecoveryException(RecoveryFault.NOT_IN_ARCHIVE, "the last timeline of the archive " + archive.target().location() + " "
+                + doubt + "; nothing was created; add --timeline " + others + " for " + purpose + ", or --timeline " + newest
+                + " for the last one; 'raftd backup list' shows their revisions and times");
     }
 
     private static List<String> timelines(ArchiveReader archive, RestoreTarget moment, ArchiveReplay replay) throws RecoveryException {
@@ -56,13 +93,6 @@ public record RestoredMoment(ArchiveReplay replay, List<String> details, long lo
                 "restored: revision " + replay.revision() + ", entry " + replay.index() + ", committed "
                         + (time.earliestMillis() == time.latestMillis() ? "at " : "by ") + ArchiveListing.time(time.latestMillis()),
                 "replayed: " + (replay.index() - replay.base().index()) + " entries " + start);
-    }
-
-    /// How far a new cluster must advance the revision. A multiple of the default, so that members that read a growing archive at
-    /// different times almost always agree.
-    public static long bumpBeyond(long lostRevisions) {
-        long step = RevisionBump.DEFAULT.revisions();
-        return (Math.max(0, lostRevisions) + step / 2) / step * step + step;
     }
 
     @Override

@@ -96,7 +96,7 @@ public final class ArchiveAccess {
     /// @param option the option or parameter that gave the location, for errors
     public ArchiveTarget open(String option, String location) throws UsageException {
         if (!isUrl(location)) {
-            return new DirectoryTarget(OptionValues.path(option, location));
+            return new DirectoryTarget(OptionValues.pathAsGiven(option, location));
         }
         Matcher url = Pattern.compile("s3://([^/]*)/*(.*?)/*").matcher(location);
         if (location.matches("(?s)[^/]*//[^/]*[:@].*@.*|[^/]*//[^/]*@.*")) {

@@ -6,6 +6,7 @@ import static dev.raftd.server.settings.Setting.Trait.SEPARATE_VALUE;
 import static dev.raftd.server.settings.Setting.Trait.ZERO_DISABLES;
 import static dev.raftd.server.settings.Setting.Trait.ZERO_IS_DEFAULT;
 import static dev.raftd.server.settings.ValueType.DIR;
+import static dev.raftd.server.settings.ValueType.DIR_AS_GIVEN;
 import static dev.raftd.server.settings.ValueType.FILE;
 import static dev.raftd.server.settings.ValueType.INT;
 import static dev.raftd.server.settings.ValueType.LONG;
@@ -121,13 +122,14 @@ public final class SettingTable {
             "Time to wait for a leader before reporting that the member is ready, 0s for no limit").byDefault("0s", "5s");
 
     // Storage.
-    public static final Setting<Path> DATA_DIR = add("data-dir", DIR, "Data directory (default: raftd-ID with --id, else NAME.etcd)");
+    public static final Setting<Path> DATA_DIR = add("data-dir", DIR_AS_GIVEN,
+            "Data directory (default: raftd-ID with --id, else NAME.etcd)");
     public static final Setting<Path> WAL_DIR = add("wal-dir", DIR,
             "Only checked for data of etcd; raftd keeps its log in the data directory");
     static final Setting<Long> QUOTA = add("quota", SIZE,
             "Maximum size of the store, including old versions; above it, new data is rejected. The smallest quota of all "
                     + "members applies. --quota-backend-bytes also takes plain bytes, and makes a full store raise etcd's NOSPACE alarm "
-                    + "instead of compacting early (default: 8GiB, or a sixth of the data directory's file system if that is less)")
+                    + "(default: 8GiB, or a sixth of the data directory's file system if that is less)")
             .etcd("quota-backend-bytes", bytes -> Optional.of(bytes).filter(n -> n > 0));
     static final Setting<Long> INDEX_LIMIT = add("index-limit", SIZE,
             "Maximum size of the store's index in the heap: keys, metadata and values of up to 256 bytes; above it, new data "
@@ -137,8 +139,8 @@ public final class SettingTable {
     static final Setting<String> AUTO_COMPACTION_MODE = add("auto-compaction-mode", choice("MODE", "periodic", "revision"),
             "Keep old versions by time (periodic) or by number of revisions (revision)").byDefault("periodic");
     static final Setting<String> AUTO_COMPACTION_RETENTION = add("auto-compaction-retention", text("TIME|N"),
-            "History to keep: a duration, or a number of hours or revisions; 0 keeps all. Old versions are dropped earlier if "
-                    + "they take too much space (default: 10m, limited to 128MiB of replaced values; 0 for 'raftd etcd')");
+            "History to keep: a duration, or a number of hours or revisions; 0 keeps all. If it fills the store, puts fail, except "
+                    + "under Kubernetes (default: 10m, or less if puts would otherwise fail; 0 for 'raftd etcd')");
     static final Setting<Long> SNAPSHOT_LOG_SIZE = add("snapshot-log-size", SIZE,
             "Take a snapshot when the log has grown by this size; a large store waits longer, to limit disk writes")
             .byDefault("64MiB").from("64KiB");

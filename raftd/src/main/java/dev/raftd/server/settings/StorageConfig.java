@@ -14,13 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The data directory and its contents.
 ///
+/// @param dataDirAsGiven  unlike `dataDir`, a relative one stays relative, and so follows the working directory if that is renamed
 /// @param fsync           whether files are synced to disk
 /// @param snapshotEntries see [ReplicaConfig.Compaction]
-public record StorageConfig(Path dataDir, boolean fsync, Tuning tuning, long snapshotEntries, RetentionConfig history, StoreSize size,
-        ReplicaConfig.Features features) {
+public record StorageConfig(Path dataDirAsGiven, boolean fsync, Tuning tuning, long snapshotEntries, RetentionConfig history,
+        StoreSize size, ReplicaConfig.Features features) {
     private static final Duration DEFAULT_RETENTION = Duration.ofMinutes(10);
-    /// Without this limit, memory would depend on the write rate: ten minutes of 5,000 small puts per second take 1 GiB.
-    private static final long DEFAULT_OLD_BYTES_MAX = 128L << 20;
 
     /// Sizes of stored data, and rates of background work. [SettingTable] explains each; 0 stands for none.
     public record Tuning(long snapshotLogBytes, long retainEntries, LogSizes log, long scrubBytesPerSecond, long snapshotBytesPerSecond,
@@ -33,20 +32,25 @@ public record StorageConfig(Path dataDir, boolean fsync, Tuning tuning, long sna
 
     /// How much history the store keeps.
     ///
-    /// @param time        how long to keep old versions; zero for no time limit
-    /// @param revisions   how many revisions to keep; 0 for no revision limit
-    /// @param oldBytesMax total size of old versions that triggers early compaction; 0 for no limit except the quota
-    public record RetentionConfig(Duration time, long revisions, long oldBytesMax) {}
+    /// @param time      how long to keep old versions; zero for no time limit
+    /// @param revisions how many revisions to keep; 0 for no revision limit
+    /// @param isDefault whether this is the default of `raftd start`, which gives way in a full store
+    public record RetentionConfig(Duration time, long revisions, boolean isDefault) {}
 
     /// The maximum size of the store.
     ///
-    /// @param raisesAlarm   whether a full store raises a NOSPACE alarm, instead of compacting early
+    /// @param raisesAlarm   whether a full store raises a NOSPACE alarm
     /// @param reservedBytes the size of the index for which the memory plan makes room
     public record StoreSize(long quotaBytes, boolean raisesAlarm, long indexBytesMax, long reservedBytes) {}
 
+    /// The absolute path at the start.
+    public Path dataDir() {
+        return dataDirAsGiven.toAbsolutePath().normalize();
+    }
+
     static StorageConfig of(Sources sources, String defaultDataDir) throws UsageException {
         Path given = sources.find(DATA_DIR);
-        Path dir = given != null ? given : OptionValues.path("--data-dir", defaultDataDir);
+        Path dir = given != null ? given : OptionValues.pathAsGiven("--data-dir", defaultDataDir);
         if (sources.find(SNAPSHOT_EVERY) != null) {
             sources.warn("--snapshot-every is deprecated; use --snapshot-log-size");
         }
@@ -79,7 +83,7 @@ public record StorageConfig(Path dataDir, boolean fsync, Tuning tuning, long sna
         boolean byRevision = sources.get(AUTO_COMPACTION_MODE).equals("revision");
         if (sources.find(AUTO_COMPACTION_RETENTION) == null && !isEtcd) {
             check(!byRevision, "--auto-compaction-mode: 'revision' needs a number of revisions; add --auto-compaction-retention N");
-            return new RetentionConfig(DEFAULT_RETENTION, 0, DEFAULT_OLD_BYTES_MAX);
+            return new RetentionConfig(DEFAULT_RETENTION, 0, true);
         }
         String flag = "--" + AUTO_COMPACTION_RETENTION.name();
         String text = sources.get(AUTO_COMPACTION_RETENTION, "0");
@@ -95,8 +99,8 @@ public record StorageConfig(Path dataDir, boolean fsync, Tuning tuning, long sna
             sources.warn(flag + " is " + time.toNanos() + " revisions, as in etcd; use a number, or --auto-compaction-mode periodic");
         }
         return byRevision || time.isZero()
-                ? new RetentionConfig(Duration.ZERO, time.toNanos(), 0)
-                : new RetentionConfig(Duration.ofMillis(Math.max(1, time.toMillis())), 0, 0);
+                ? new RetentionConfig(Duration.ZERO, time.toNanos(), false)
+                : new RetentionConfig(Duration.ofMillis(Math.max(1, time.toMillis())), 0, false);
     }
 
     /// Why the disk is too small for a quota that the operator has set, with the next step; null if it is large enough.

@@ -20,6 +20,7 @@ record ValueType<T>(String label, Shape shape, Parser<T> parser) {
             (flag, text) -> Collections.max(List.of(OptionValues.duration(flag, text), Duration.ZERO)));
     static final ValueType<Long> SIZE = new ValueType<>("SIZE", Shape.TEXT, OptionValues::size);
     static final ValueType<Path> DIR = new ValueType<>("DIR", Shape.TEXT, OptionValues::path);
+    static final ValueType<Path> DIR_AS_GIVEN = new ValueType<>("DIR", Shape.TEXT, OptionValues::pathAsGiven);
     static final ValueType<Path> FILE = new ValueType<>("FILE", Shape.TEXT, OptionValues::pathAsGiven);
 
     /// The dialects spell the values of these kinds differently. A parser receives them in plain form: `true`, `1000`, `a,b`.

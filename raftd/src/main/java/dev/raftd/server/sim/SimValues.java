@@ -30,7 +30,9 @@ final class SimValues {
     private final SeededRandom random;
     private final SimRequests requests;
     private final boolean hasDefaults;
-    /// Low enough to be announced and to trigger compactions, but never reached; 0 for none.
+    /// Whether the members have the default retention, and not one that keeps all versions.
+    final boolean givesWay;
+    /// Low enough to be announced, but never reached; 0 for none.
     private final long indexBytesMax;
     /// The size of a key that raises the cluster to the format level of free tombstones; 0 for none.
     private final int largeKeyBytes;
@@ -43,6 +45,7 @@ final class SimValues {
         requests = new SimRequests(world, random);
         hasDefaults = random.percent(15);
         indexBytesMax = random.percent(25) ? random.scaled(128 << 10, 512 << 10) : 0;
+        givesWay = world.random.fork("retention").percent(50);
         largeKeyBytes = world.random.fork("large key").percent(30) ? (int) (indexBytesMax * LARGE_KEY_PERCENT / 100) : 0;
     }
 
@@ -51,7 +54,7 @@ final class SimValues {
         int inlineBytesMax = process.pick(List.of(0, 0, 2, 8, KeyVersion.INLINE_BYTES_MAX));
         long cacheBytes = process.percent(60) ? 0 : process.scaled(512, 16 << 10);
         long indexLogBytes = process.percent(20) ? 0 : process.scaled(1 << 10, 32 << 10);
-        return new ReplicaConfig.StoreLimits(0, 0, 0, 0, ReplicaConfig.FullStore.COMPACT, hasDefaults
+        return new ReplicaConfig.StoreLimits(0, 0, givesWay, 0, ReplicaConfig.FullStore.REFUSE, hasDefaults
                 ? ReplicaConfig.ValueSettings.of(indexBytesMax, cacheBytes)
                 : new ReplicaConfig.ValueSettings(indexBytesMax, cacheBytes, inlineBytesMax, indexLogBytes));
     }

@@ -35,20 +35,23 @@ final class FillForecast {
     private Timeline<Usage> usages = new Timeline<>(16);
     /// The most that old versions took before a compaction in the last hour. Up to this size, the next compaction will free them again.
     private long oldPeakBytes;
+    private long oldIndexPeakBytes;
     private long oldPeakMillis;
 
-    /// @param keepsOldVersions whether old versions can fill the quota, because the members do not compact a full store
+    /// @param keepsOldVersions whether old versions can fill the store, because they do not give way
     Outlook sample(long nowMillis, Usage usage, Capacity capacity, boolean keepsOldVersions) {
         rememberPeak(nowMillis, usage);
         usages = usages.plus(nowMillis, usage);
-        Outlook first = new Outlook(new Forecast(capacity.closest(), roomBytes(capacity.closest(), capacity.closestUse()), -1),
+        Outlook first = new Outlook(
+                new Forecast(capacity.closest(), roomBytes(capacity.closest(), capacity.closestUse(), keepsOldVersions), -1),
                 Timeline.HOUR_MILLIS);
         for (Map.Entry<String, LimitUse> limit : capacity.limits().entrySet()) {
             for (Period period : PERIODS) {
                 long fullInMillis = fullInMillis(limit.getKey(), limit.getValue(), period, keepsOldVersions);
                 // a longer period is more reliable, unless the growth has become much faster
                 if (fullInMillis >= 0 && (first.forecast.fullInMillis() < 0 || fullInMillis < first.forecast.fullInMillis() / 2)) {
-                    first = new Outlook(new Forecast(limit.getKey(), roomBytes(limit.getKey(), limit.getValue()), fullInMillis),
+                    first = new Outlook(
+                            new Forecast(limit.getKey(), roomBytes(limit.getKey(), limit.getValue(), keepsOldVersions), fullInMillis),
                             period.seconds * 1_000L);
                 }
             }
@@ -59,17 +62,28 @@ final class FillForecast {
     private void rememberPeak(long nowMillis, Usage usage) {
         if (nowMillis - oldPeakMillis > Timeline.HOUR_MILLIS) {
             oldPeakBytes = 0;
+            oldIndexPeakBytes = 0;
         }
         long oldBytes = usages.points().isEmpty() ? 0 : usages.points().getLast().value().oldBytes();
         if (usage.oldBytes() < oldBytes) {
             // a peak that is only a little lower renews the highest one
             oldPeakMillis = 2 * oldBytes >= oldPeakBytes ? nowMillis : oldPeakMillis;
             oldPeakBytes = Math.max(oldPeakBytes, oldBytes);
+            oldIndexPeakBytes = Math.max(oldIndexPeakBytes, usages.points().getLast().value().oldIndexBytes());
         }
     }
 
-    private static long roomBytes(String limit, LimitUse use) {
-        return Math.max(0, fullBytes(limit, use) - use.usedBytes());
+    private long roomBytes(String limit, LimitUse use, boolean keepsOldVersions) {
+        return Math.max(0, fullBytes(limit, use) - usedBytes(limit, use, keepsOldVersions));
+    }
+
+    /// Old versions that give way count as room.
+    private long usedBytes(String limit, LimitUse use, boolean keepsOldVersions) {
+        Usage now = usages.points().getLast().value();
+        if (keepsOldVersions || limit.equals(Capacity.DISK)) {
+            return use.usedBytes();
+        }
+        return limit.equals(Capacity.INDEX) ? liveIndexBytes(now) : now.liveBytes();
     }
 
     private static long fullBytes(String limit, LimitUse use) {
@@ -79,18 +93,16 @@ final class FillForecast {
     /// -1 if this period predicts nothing.
     private long fullInMillis(String limit, LimitUse use, Period period, boolean keepsOldVersions) {
         Usage now = usages.points().getLast().value();
-        long usedBytes = use.usedBytes();
+        long usedBytes = usedBytes(limit, use, keepsOldVersions);
         double rate;
         if (limit.equals(Capacity.INDEX)) {
-            usedBytes = liveIndexBytes(now);
-            rate = steadyRate(period, FillForecast::liveIndexBytes);
+            rate = steadyRate(period,
+                    usage -> liveIndexBytes(usage) + (keepsOldVersions ? Math.max(usage.oldIndexBytes(), oldIndexPeakBytes) : 0));
         } else {
             rate = steadyRate(period, usage -> usage.liveBytes() + (keepsOldVersions ? Math.max(usage.oldBytes(), oldPeakBytes) : 0));
             if (limit.equals(Capacity.DISK)) {
                 // the files themselves grow and shrink with each snapshot
                 rate *= Math.clamp((double) usedBytes / Math.max(1, now.bytes()), 1, FILE_BYTES_PER_BYTE_MAX);
-            } else if (!keepsOldVersions) {
-                usedBytes = now.liveBytes();
             }
         }
         if (rate == 0 || use.limitBytes() == 0 || 100.0 * usedBytes / use.limitBytes() < period.usedPercentMin) {
@@ -100,7 +112,7 @@ final class FillForecast {
         return millis <= HORIZON_PERIODS * 1_000.0 * period.seconds ? (long) millis : -1;
     }
 
-    /// An estimate if some values are on disk. Members always compact old versions before they fill the index.
+    /// An estimate if some values are on disk.
     private static long liveIndexBytes(Usage usage) {
         return usage.indexBytes() - usage.oldIndexBytes();
     }

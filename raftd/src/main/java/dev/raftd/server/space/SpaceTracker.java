@@ -39,7 +39,7 @@ public final class SpaceTracker {
     /// The member's state at the time of a sample.
     ///
     /// @param full             the alarm `store_full`, if it is active
-    /// @param keepsOldVersions whether old versions can fill the quota, because the members do not compact a full store
+    /// @param keepsOldVersions whether old versions can fill the store, because they do not give way
     /// @param expired          since the previous sample
     public record MemberState(Capacity capacity, @Nullable Alarm full, boolean keepsOldVersions, boolean hasLeader, long leases,
             Expired expired) {}

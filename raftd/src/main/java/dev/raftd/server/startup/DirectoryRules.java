@@ -54,7 +54,7 @@ record DirectoryRules(StartSettings settings, DirectoryFacts directory, @Nullabl
         }
         if (cluster.repair() == null) {
             // these reasons are permanent, so they take precedence over a port that is in use
-            new EntryRules(settings, directory, answers).requireUsable();
+            new EntryRules(settings, directory, answers, null).requireUsable();
         }
         String etcd = settings.dir().resolve(EtcdDataDir.MEMBER).toString();
         // last, because the etcd whose data is in the directory may still have the ports

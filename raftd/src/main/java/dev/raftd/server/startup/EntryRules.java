@@ -3,6 +3,7 @@ package dev.raftd.server.startup;
 import dev.raftd.MemberIds;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
+import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.process.LostDataException;
 import dev.raftd.server.process.RemovedException;
 import dev.raftd.server.process.UnavailableException;
@@ -15,11 +16,12 @@ import dev.raftd.server.startup.StartFacts.Progress;
 import dev.raftd.server.storage.AddressFiles;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.transport.CallingMember;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The stage of [StartPlan#of] that decides to which cluster the member belongs. A missing directory is created only afterwards.
-record EntryRules(StartSettings settings, DirectoryFacts directory, @Nullable MemberAnswers answers) {
+record EntryRules(StartSettings settings, DirectoryFacts directory, @Nullable MemberAnswers answers, @Nullable ArchiveFinding archive) {
     /// Members retry a closed port every 100 ms. Each new local cluster of one member starts this much later.
     private static final long BRIEF_LISTENING_MILLIS = 250;
     /// Members retry a machine that was down, or a name that was unknown, every second.
@@ -93,6 +95,9 @@ record EntryRules(StartSettings settings, DirectoryFacts directory, @Nullable Me
             throw new UsageException("--peers: the data directory " + settings.dir()
                     + " is empty; specify the members of a new cluster with --peers, or members of an existing cluster with --join");
         }
+        if (archive == null && cluster.repair() == null) {
+            return new StartPlan.AskArchive();
+        }
         return answers == null
                 ? new StartPlan.AskMembers(cluster.otherPeerUrls(), false)
                 : found(answers.comparedWith(DerivedIds.cluster(cluster.peers(), cluster.token())), listed.url());
@@ -147,7 +152,9 @@ record EntryRules(StartSettings settings, DirectoryFacts directory, @Nullable Me
         if (settings.cluster().repair() != null) {
             return found;
         }
-        new FormerDataRules(settings, directory).requireMayFound(list);
+        FormerDataRules former = new FormerDataRules(settings, directory);
+        former.requireMayFound(list);
+        former.requireNoOwnArchive(list, Objects.requireNonNull(archive), ownUrl);
         return list.others().isEmpty()
                 ? new StartPlan.Listen(LOCAL_URL.matcher(ownUrl).matches() ? BRIEF_LISTENING_MILLIS : LISTENING_MILLIS, found)
                 : found;

@@ -1,13 +1,15 @@
 package dev.raftd.server.startup;
 
+import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.process.LostDataException;
 import dev.raftd.server.recovery.MemberLaunch;
 import dev.raftd.server.recovery.PrintedCommand;
 import dev.raftd.server.startup.DirectoryFacts.Mark;
 import dev.raftd.server.storage.StorageException;
+import java.util.List;
 import java.util.stream.Collectors;
 
-/// Keeps a member from founding an empty cluster if its restore has failed, or was forgotten.
+/// Keeps a member from founding an empty cluster if its restore has failed, or was forgotten, or if its archive has its data.
 record FormerDataRules(StartSettings settings, DirectoryFacts directory) {
     void requireMayFound(ListRules list) throws LostDataException {
         FormerData former = directory.formerData();
@@ -20,7 +22,19 @@ record FormerDataRules(StartSettings settings, DirectoryFacts directory) {
         boolean joinsOthers = list.isFounded() && former.clusterId() != 0 && former.clusterId() != list.clusterId();
         if (!growsIntoList && !joinsOthers) {
             throw LostDataException.setAside(settings.dir() + " holds only data that was set aside, so this member founds no cluster; "
-                    + "to restore a snapshot file or an archive: " + restoreCommand() + " ; " + otherWays());
+                    + "to restore a snapshot file or an archive: " + restoreCommand("BACKUP") + " ; " + otherWays());
+        }
+    }
+
+    /// A founder that starts late finds the archive of the others, which show that it has never run.
+    void requireNoOwnArchive(ListRules list, ArchiveFinding archive, String ownUrl) throws LostDataException {
+        if (archive instanceof ArchiveFinding.Present present && present.sites().hasDataOf(list.clusterId(), List.of(ownUrl))
+                && !list.isEstablished() && !directory.has(Mark.MAY_START_EMPTY)) {
+            throw LostDataException.archived(settings.dir() + " is empty, but the archive " + present.location()
+                    + " has the data of this member's cluster, so it founds no other; attach its volume"
+                    + (list.others().isEmpty() ? "" : ", or first start the members that have their data")
+                    + "; a separate cluster needs another --backup-to; if all volumes are lost: " + restoreCommand(present.location())
+                    + " ; " + otherWays());
         }
     }
 
@@ -48,11 +62,11 @@ record FormerDataRules(StartSettings settings, DirectoryFacts directory) {
                         + startEmpty;
     }
 
-    private String restoreCommand() {
+    private String restoreCommand(String backup) {
         MemberLaunch launch = settings.cluster().launch();
         String list = launch.listed().entrySet().stream().map(member -> member.getValue() + "=" + member.getKey()).sorted()
                 .collect(Collectors.joining(","));
-        return PrintedCommand.join("raftd", "restore", "BACKUP", launch.byName() ? "--name" : "--id", launch.key(), "--data-dir",
+        return PrintedCommand.join("raftd", "restore", backup, launch.byName() ? "--name" : "--id", launch.key(), "--data-dir",
                 settings.dir().toString(), launch.byName() ? "--initial-cluster" : "--peers", list,
                 settings.tokenOption() + "=" + launch.token());
     }

@@ -80,6 +80,11 @@ public record ListRules(long clusterId, List<String> others, Map<String, Members
         return others.stream().anyMatch(url -> !foreign().contains(url) && acceptsWrites(url));
     }
 
+    /// Whether a member that answers runs the listed cluster, and that has had a leader.
+    boolean isEstablished() {
+        return others.stream().anyMatch(url -> !foreign().contains(url) && isEstablished(url));
+    }
+
     /// The other cluster that has this member.
     MembersResponse clusterOf(Member expected) {
         return foreign().stream().map(answers::get).filter(Objects::nonNull).filter(answer -> answer.members().contains(expected))

@@ -3,6 +3,8 @@ package dev.raftd.server.startup;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.server.archive.ArchiveFinding;
+import dev.raftd.server.archive.ArchiveSettings;
+import dev.raftd.server.archive.BackgroundProbe;
 import dev.raftd.server.incarnation.Occupant;
 import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.process.ExitReason;
@@ -89,7 +91,7 @@ public final class RealHost implements StartHost {
         survey = new RepairSurvey(dialer);
         waiting = new WaitingMember(addresses, dialer);
         try {
-            source = new SourceDialer(config.follow(), config.openSourceTls(), () -> RealDisk.open(dir));
+            source = new SourceDialer(config.follow(), config.openSourceTls(), () -> RealDisk.open(config.storage().dataDirAsGiven()));
         } catch (UsageException e) {
             report(config.cluster(), e);
             throw e;
@@ -215,6 +217,12 @@ public final class RealHost implements StartHost {
     @Override
     public ArchiveFinding archive() throws InterruptedException {
         return waiting.advisor().archive(PAUSE);
+    }
+
+    @Override
+    public ArchiveFinding archiveOnce() throws InterruptedException {
+        ArchiveSettings backup = config.backup();
+        return backup == null ? new ArchiveFinding.Absent() : BackgroundProbe.once(backup.target());
     }
 
     @Override

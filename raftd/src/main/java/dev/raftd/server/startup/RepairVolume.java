@@ -8,10 +8,10 @@ import dev.raftd.server.repair.RepairNote.NoteStage;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.Identity;
+import dev.raftd.server.storage.PartingMarks;
 import dev.raftd.server.storage.RepairFiles;
 import dev.raftd.server.storage.StartRecord;
 import dev.raftd.server.storage.StorageException;
-import dev.raftd.server.storage.Verdicts;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +40,8 @@ final class RepairVolume {
                 note = null;
             }
             if (identity != null && note == null) {
-                return new Volume.Intact(identity, nextIncarnation(identity), DataDir.isMarkedRemoved(root), Verdicts.isDisputed(root));
+                return new Volume.Intact(identity, nextIncarnation(identity), DataDir.isMarkedRemoved(root),
+                        PartingMarks.hasRunApart(root));
             }
             if (identity == null && (note == null || note.stage() != NoteStage.SETTING_ASIDE)) {
                 DataDir.requireNothingStored(root);

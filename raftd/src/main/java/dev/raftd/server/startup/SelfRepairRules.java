@@ -120,9 +120,9 @@ final class SelfRepairRules {
                     + "created twice; if this directory has the data that you want, restart the others on their original volumes, "
                     + "and otherwise empty it");
         }
-        // a member that has served writes beside a leaderless witness must also restart beside it
+        // only the log shows whether the member has served writes beside a leaderless witness, so the running member decides
         boolean isRolledBack = running(clusterId)
-                .filter(peer -> !witnesses.contains(peer) && !(volume.isDisputed() && peer.leaderUrl() == null))
+                .filter(peer -> !witnesses.contains(peer) && !(volume.hasRunApart() && peer.leaderUrl() == null))
                 .anyMatch(peer -> hasSuccessor(peer, id) || hasSeenLater(peer, volume.next()));
         if (isRolledBack) {
             return lost(new RepairNote(NoteStage.ROLLED_BACK, clusterId, id));

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// All that [StartPlan#of] knows. The facts come in stages, so that an ordinary restart asks no member and reads its log once.
 ///
 /// @param answers null unless the plan has asked the members in this stage
-public record StartFacts(StartSettings settings, Progress progress, Stage stage, @Nullable MemberAnswers answers) {
+/// @param archive null unless the plan has asked the archive
+public record StartFacts(StartSettings settings, Progress progress, Stage stage, @Nullable MemberAnswers answers,
+        @Nullable ArchiveFinding archive) {
     /// What this process has done so far, in this order.
     enum Progress {
         CHECKING,

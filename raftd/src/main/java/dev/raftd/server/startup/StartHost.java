@@ -76,6 +76,11 @@ public interface StartHost {
 
     ArchiveFinding archive() throws InterruptedException;
 
+    /// Like [#archive], but waits some seconds for the answer, and needs no data directory.
+    default ArchiveFinding archiveOnce() throws InterruptedException {
+        return archive();
+    }
+
     Quiet quiet();
 
     RepairAnswer askLeader(StartPlan.Replace question);

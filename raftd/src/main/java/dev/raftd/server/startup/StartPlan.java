@@ -67,6 +67,9 @@ public sealed interface StartPlan {
     /// @param isFirstEnough whether the members are asked in turn, until one answers
     record AskMembers(List<String> urls, boolean isFirstEnough) implements StartPlan {}
 
+    /// Looks once at the target of `--backup-to`.
+    record AskArchive() implements StartPlan {}
+
     /// Asks the listed members whether they still run the cluster that has another member at this one's URL, or replace it, too.
     ///
     /// @param formerId      that member
@@ -126,7 +129,8 @@ public sealed interface StartPlan {
             return switch (facts.stage()) {
                 case DirectoryFacts directory when facts.progress().compareTo(Progress.CHECKED) < 0 ->
                     new DirectoryRules(settings, directory, facts.answers()).check(facts.progress());
-                case DirectoryFacts directory -> new EntryRules(settings, directory, facts.answers()).enter(facts.progress());
+                case DirectoryFacts directory ->
+                    new EntryRules(settings, directory, facts.answers(), facts.archive()).enter(facts.progress());
                 case StartFacts.Twin twin -> EntryRules.unlessTwin(twin);
                 case StartFacts.Called called -> EntryRules.unlessCalled(settings, called);
                 case StartFacts.Successors successors -> new SuccessorRules(settings, successors.asked(), successors.peers()).decide();

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.raftd.Invariant;
 import dev.raftd.journey.Stage;
 import dev.raftd.raft.Storage;
+import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.RecoveryException;
@@ -35,6 +36,7 @@ public final class StartRun {
     private Progress progress = Progress.CHECKING;
     private StartFacts.@Nullable Stage stage;
     private @Nullable MemberAnswers answers;
+    private @Nullable ArchiveFinding archive;
     private @Nullable SelfRepair repair;
     private StartHost.@Nullable Attempt attempt;
     private @Nullable Opened opened;
@@ -109,6 +111,12 @@ public final class StartRun {
                 answers = MemberAnswers.of(host.members(question), settings.cluster(), progress == Progress.CHECKING);
                 yield decide();
             }
+            case StartPlan.AskArchive _ -> {
+                archive = host.archiveOnce();
+                // the members are asked afterwards, because founders that have just written the archive have a leader by then
+                answers = null;
+                yield decide();
+            }
             case StartPlan.AskSuccessors question ->
                 planFor(new StartFacts.Successors(question, host.states(settings.cluster().otherPeerUrls(), settings.id())));
             case StartPlan.Survey _ -> survey();
@@ -171,7 +179,7 @@ public final class StartRun {
     }
 
     private StartPlan planFor(StartFacts.Stage facts) {
-        return StartPlan.of(new StartFacts(settings, progress, facts, answers));
+        return StartPlan.of(new StartFacts(settings, progress, facts, answers, archive));
     }
 
     private DataDirRewrite lock() throws UsageException {

@@ -12,8 +12,8 @@ sealed interface Volume {
     /// The data is not known to be damaged or outdated.
     ///
     /// @param next the incarnation that a start would have; null if the member has never started here
-    /// @param isDisputed whether the member has served writes, although a peer knows a later start of its directory
-    record Intact(Identity identity, @Nullable IncarnationHistory next, boolean isRemoved, boolean isDisputed) implements Volume {}
+    /// @param hasRunApart whether its last process has not met all its peers, and so may have served writes that one of them lacks
+    record Intact(Identity identity, @Nullable IncarnationHistory next, boolean isRemoved, boolean hasRunApart) implements Volume {}
 
     /// A founding or a repair has begun.
     record Noted(RepairNote note) implements Volume {}

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 ///     unfinished  the directory is being created from a backup, or replaced; see [DataDirRewrite]
 ///     address     with `move` and `duplicate`: where the member runs; see [AddressFiles]
 ///     self-repair the progress of a repair; see [RepairFiles]
-///     wal/        the segmented log, and the [Verdicts] on this data
+///     wal/        the segmented log, the [Verdicts] on this data, and its [PartingMarks]
 ///     snap/       snapshots
 public final class DataDir implements AutoCloseable {
     static final String WAL = "wal";
@@ -47,7 +47,7 @@ public final class DataDir implements AutoCloseable {
     /// The version of a new directory, which every release opens.
     private static final int VERSION_MIN = 1;
     /// The newest version; see [#raiseVersion].
-    private static final int VERSION = 7;
+    private static final int VERSION = 8;
     private static final int IDENTITY_BYTES_MAX = 4096;
     private static final Pattern IDENTITY_TEXT = Pattern
             .compile("(raftd data directory, format (\\d{1,9})\n(?:.*\n)*?)checksum ([0-9a-f]{8})\n");

@@ -39,6 +39,13 @@ final class LogReads {
         }
     }
 
+    /// See [SegmentedLog#entriesFrom].
+    @Nullable
+    List<Entry> entriesFrom(long lo, long sizeBytesMax) {
+        SizedEntries found = new SizedEntries(sizeBytesMax);
+        return read(lo, Long.MAX_VALUE, found) ? found.entries() : null;
+    }
+
     /// Returns false if entries were released meanwhile.
     private boolean read(long lo, long hi, SizedEntries into) {
         while (lo + into.count() < hi && !into.isFull()) {

@@ -69,8 +69,12 @@ public final class RealDisk implements Disk {
         Linker.nativeLinker().defaultLookup();
         Path path = directory.toAbsolutePath().normalize();
         try {
-            createDurably(path);
-            return new RealDisk(path, false, syncEnabled);
+            // a relative path keeps working after the working directory was renamed
+            Path given = Path.of(".").resolve(directory.normalize());
+            if (!Files.isDirectory(given)) {
+                createDurably(path);
+            }
+            return new RealDisk(given, false, syncEnabled);
         } catch (IOException e) {
             throw StorageException.of(translate(e), "cannot create the directory " + path);
         }
@@ -414,7 +418,7 @@ public final class RealDisk implements Disk {
 
     @Override
     public String path(String name) {
-        return path.resolve(name).toString();
+        return path.resolve(name).toAbsolutePath().normalize().toString();
     }
 
     /// Converts errors that callers handle specifically to [DiskException]s; returns others unchanged.

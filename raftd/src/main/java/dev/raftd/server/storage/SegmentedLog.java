@@ -297,6 +297,11 @@ public final class SegmentedLog implements Storage, AutoCloseable {
         return reads.entries(lo, hi, sizeBytesMax);
     }
 
+    /// Like [#entries], for a reader that does not know where the log ends, because a new leader may truncate it. Empty after the end.
+    public @Nullable List<Entry> entriesFrom(long lo, long sizeBytesMax) {
+        return reads.entriesFrom(lo, sizeBytesMax);
+    }
+
     @Override
     public long term(long index) {
         return stable.term(index);

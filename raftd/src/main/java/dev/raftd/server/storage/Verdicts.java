@@ -17,6 +17,7 @@ public final class Verdicts {
         STATE_DIFFERS("state-differs", "the store of this member differs from that of the majority"),
         ROLLED_BACK("rolled-back", "the data directory is older than a state of this member that another member has seen"),
         ENTRIES_MISSING("entries-missing", "this member has lost entries that it had acknowledged"),
+        FOUNDED_TWICE("founded-twice", "this member has founded a second cluster"),
         LACKS_USERS("lacks-users", "this copy is open, although its source has authentication");
 
         private final String file;
@@ -29,8 +30,6 @@ public final class Verdicts {
     }
 
     private static final Pattern READABLE = Pattern.compile("[ -~]{1,2000}");
-
-    private static final String DISPUTE_PREFIX = "disputed-by-";
 
     private final Disk wal;
     private final SpaceReserve reserve;
@@ -54,25 +53,8 @@ public final class Verdicts {
         return read(kind) != null;
     }
 
-    /// Whether this member has served writes, although that witness knows a later start of its directory, or its removal.
-    ///
-    /// @throws StorageException if the directory cannot be listed
-    public boolean isDisputedBy(long witness) {
-        return exists(DISPUTE_PREFIX + Long.toUnsignedString(witness));
-    }
-
-    /// Like [#isDisputedBy], for any witness and a directory that is not open.
-    public static boolean isDisputed(Disk root) {
-        try {
-            return root.directory(DataDir.WAL).list().stream().anyMatch(file -> file.name().startsWith(DISPUTE_PREFIX));
-        } catch (IOException e) {
-            throw StorageException.of(e, "cannot read " + root.path(DataDir.WAL));
-        }
-    }
-
-    /// Stores that durably, like a verdict.
-    public void storeDispute(long witness) {
-        store(DISPUTE_PREFIX + Long.toUnsignedString(witness), "this member has served writes that the witness lacks");
+    public PartingMarks marks() {
+        return new PartingMarks(wal);
     }
 
     private boolean exists(String name) {

@@ -56,6 +56,9 @@ public interface ClusterView {
         return false;
     }
 
+    /// See [LossClaims#met]. Blocks.
+    default void met(long peer) {}
+
     /// A configured peer reports that it has other data under this cluster's id.
     default void secondClusterSeen(long witness) {}
 

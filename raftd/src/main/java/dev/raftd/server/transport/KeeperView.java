@@ -22,6 +22,11 @@ public interface KeeperView extends ClusterView {
     }
 
     @Override
+    default void met(long peer) {
+        keeper().claims().met(peer);
+    }
+
+    @Override
     default void secondClusterSeen(long witness) {
         keeper().claims().secondClusterSeen(witness);
     }

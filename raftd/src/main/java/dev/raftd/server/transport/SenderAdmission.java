@@ -48,6 +48,7 @@ record SenderAdmission(TransportConfig config, KnownPeers known, ClusterView vie
             refusal = checkAndStore(h);
         }
         if (refusal == null) {
+            view.met(h.from());
             guests.accept(h.from(), h.url());
         }
         return refusal;

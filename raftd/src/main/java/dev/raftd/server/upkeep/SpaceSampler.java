@@ -12,7 +12,7 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
 /// Passes the state of a replica to its [SpaceTracker]. Must run once a second, on one thread at a time.
-record SpaceSampler(Replica replica, SpaceTracker tracker, boolean raisesAlarm) implements Runnable {
+record SpaceSampler(Replica replica, SpaceTracker tracker) implements Runnable {
     void exportTo(PrometheusRegistry registry) {
         GaugeWithCallback.builder().name("raftd_store_full_in_seconds")
                 .help("Time until the store reaches a limit; +Inf unless it grows steadily and will reach one soon.").callback(callback -> {
@@ -35,7 +35,7 @@ record SpaceSampler(Replica replica, SpaceTracker tracker, boolean raisesAlarm) 
                 .orElse(null);
         try (StoreView store = replica.store()) {
             tracker.sample(System.nanoTime() / 1_000_000, store, new SpaceTracker.MemberState(seen.capacity(), full,
-                    raisesAlarm, replica.leader() != 0, seen.view().store().leaseCount(), expired));
+                    !replica.historyGivesWay(), replica.leader() != 0, seen.view().store().leaseCount(), expired));
         }
     }
 }

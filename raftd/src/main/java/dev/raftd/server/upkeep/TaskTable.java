@@ -75,7 +75,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
 
     public void start(PrometheusRegistry registry) {
         warnAboutTheMachine();
-        SpaceSampler space = new SpaceSampler(member.replica, member.gate.space().tracker(), config.storage().size().raisesAlarm());
+        SpaceSampler space = new SpaceSampler(member.replica, member.gate.space().tracker());
         space.exportTo(registry);
         tasks.start(rows(space));
         AtomicBoolean isCopying = new AtomicBoolean();

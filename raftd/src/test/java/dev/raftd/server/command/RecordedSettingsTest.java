@@ -130,7 +130,7 @@ final class RecordedSettingsTest {
         parts.put("tuning", config.storage().tuning());
         parts.put("snapshotEntries", config.storage().snapshotEntries());
         parts.put("features", config.storage().features());
-        parts.put("history", List.of(history.time(), history.revisions(), history.oldBytesMax()));
+        parts.put("history", List.of(history.time(), history.revisions(), history.isDefault()));
         parts.put("quota", orMachine(size.quotaBytes(),
                 MemoryPlan.defaultQuotaBytes(heap, RealDisk.totalBytes(config.storage().dataDir()))));
         parts.put("raisesAlarm", size.raisesAlarm());

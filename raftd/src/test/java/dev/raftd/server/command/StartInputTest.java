@@ -193,10 +193,10 @@ class StartInputTest {
     }
 
     @Test
-    void onlyTheDefaultRetentionHasASizeLimit() throws UsageException {
+    void tenMinutesThatWereAskedForAreNotTheDefaultRetention() throws UsageException {
         assertThat(retention("").time()).hasMinutes(10);
-        assertThat(retention("").oldBytesMax()).isEqualTo(128L << 20);
-        assertThat(retention("--auto-compaction-retention 10m").oldBytesMax()).isZero();
+        assertThat(retention("").isDefault()).isTrue();
+        assertThat(retention("--auto-compaction-retention 10m").isDefault()).isFalse();
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.raftd.server.inspect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.Capacity;
 import dev.raftd.api.ClientId;
 import dev.raftd.api.ClientsResponse;
 import dev.raftd.api.EarlyCompaction;
@@ -62,7 +63,7 @@ final class ClientIncidentsTest {
     @Test
     void anEarlyCompactionIsRecordedEvenIfItIsHarmless() {
         ClientsResponse none = new Accounts(1, () -> 0).report(Accounts.Window.RECENT);
-        EarlyCompaction early = new EarlyCompaction(7, EarlyCompaction.DEFAULT_SIZE, 1_000, false);
+        EarlyCompaction early = new EarlyCompaction(7, Capacity.QUOTA, 1_000, false);
         incidents.sample(new Workload(none, none, 0, 0, null, null, early), WorkloadGate::withoutKeys, 1_000);
         assertThat(log.since(0)).extracting(Incident::detail).containsExactly(early.sentence());
     }

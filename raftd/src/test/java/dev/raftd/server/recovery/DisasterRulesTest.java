@@ -6,6 +6,7 @@ import dev.raftd.api.BackupStatus.LostRevisions;
 import dev.raftd.api.Member;
 import dev.raftd.api.RecoveryAdvice;
 import dev.raftd.server.archive.ArchiveFinding;
+import dev.raftd.server.archive.TimelineSites;
 import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.repair.MemberSite.LogEnd;
 import dev.raftd.server.repair.PeerState;
@@ -125,7 +126,8 @@ class DisasterRulesTest {
                 new LogEnd(CLUSTER, 50, 2, Set.of(7L), new MemberSite.AppliedPast(50, Map.of(tenure, tenureEnd))));
         states.put("http://a", new PeerState(Phase.RUNNING, CLUSTER, MEMBERS, null, 0).withSite(own));
         ArchiveFinding archive = new ArchiveFinding.Present("/backup", archivedCluster, Set.of(7L),
-                new ArchiveFinding.RestorableEnd(100, 3, 90, 0, List.of(), 7, Map.of(6L, 60L, 7L, 100L)), List.of(), Set.of(7L));
+                new ArchiveFinding.RestorableEnd(100, 3, 90, 0, List.of(), 7, Map.of(6L, 60L, 7L, 100L)), List.of(), Set.of(7L), "t",
+                TimelineSites.NONE);
         RecoveryAdvice advice = new DisasterRules(new RestoreScript(LAUNCH, Seat.of(LAUNCH, own, states)), true, "/backup", archive)
                 .advice();
         assertThat(commands(advice)).hasSize(isReady ? 3 : 0);
@@ -153,7 +155,8 @@ class DisasterRulesTest {
     void theOperatorChoosesBetweenClustersThatHaveWrittenAtTheSameTime() {
         MemberSite own = new MemberSite("1", "/data", null, "/kept", MemberSite.EMPTY, null);
         ArchiveFinding.Present original = (ArchiveFinding.Present) ARCHIVE;
-        ArchiveFinding both = new ArchiveFinding.Present("/backup", 43, Set.of(), original.end(), List.of(original), Set.of());
+        ArchiveFinding both = new ArchiveFinding.Present("/backup", 43, Set.of(), original.end(), List.of(original), Set.of(), "t",
+                TimelineSites.NONE);
         RecoveryAdvice advice = new DisasterRules(new RestoreScript(LAUNCH, List.of(new Seat("http://a", own, false))), true, "/backup",
                 both)
                 .advice();

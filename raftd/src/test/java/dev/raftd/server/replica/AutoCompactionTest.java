@@ -17,13 +17,11 @@ import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.Operation;
 import dev.raftd.server.kv.Proposal;
 import dev.raftd.server.kv.ProposalOrigin;
-import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.replica.AutoCompaction.ApiServer;
 import java.time.Duration;
 import java.util.StringJoiner;
-import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,7 +81,7 @@ class AutoCompactionTest {
 
     @Test
     void theDefaultRetentionCompactsInSmallSteps() {
-        assertThat(compactions(new ReplicaConfig.StoreLimits(600_000, 0, 128 << 20, 0, ReplicaConfig.FullStore.COMPACT), 1_000, 750))
+        assertThat(compactions(new ReplicaConfig.StoreLimits(600_000, 0, true, 0, ReplicaConfig.FullStore.REFUSE), 1_000, 750))
                 .isEqualTo("600:600 660:600 720:600");
     }
 
@@ -95,124 +93,41 @@ class AutoCompactionTest {
             put(1);
             compaction.ticked(tick, store.publish().revision());
         }
-        compaction.leads(2, store.publish());
+        compaction.leads(2);
         assertThat(compaction.due(store.publish()).revision()).isEqualTo(expected);
     }
 
-    @Test
-    void historyIsCompactedEarlierWhenItUsesAQuarterOfTheQuota() {
-        AutoCompaction compaction = new AutoCompaction(ReplicaConfig.StoreLimits.ALL, TICK_MILLIS);
-        quota(100_000);
-        while (compaction.due(store.publish()).revision() == 0) {
-            put(1_000);
-        }
-        assertThat(store.publish().usage().oldBytes()).isBetween(26_000L, 28_000L);
-        long revision = store.publish().revision();
-        assertThat(compaction.due(store.publish()).revision()).isEqualTo((revision + 1) / 2);
-    }
-
-    @Test
-    void aFullStoreDropsItsHistoryToFreeSpace() {
-        AutoCompaction compaction = new AutoCompaction(ReplicaConfig.StoreLimits.ALL, TICK_MILLIS);
-        quota(100_000);
-        while (!store.publish().isFull()) {
-            put(1_000);
-        }
-        long due = compaction.due(store.publish()).revision();
-        assertThat(due).isEqualTo(store.publish().revision());
-        apply(new Command.Compact(due));
-        assertThat(store.publish().isFull()).isFalse();
-        assertThat(compaction.due(store.publish()).revision()).isZero();
-    }
-
-    @Test
-    void historyIsCompactedEarlierWhenItExceedsItsSizeLimit() {
-        AutoCompaction compaction = new AutoCompaction(
-                new ReplicaConfig.StoreLimits(600_000, 0, 10_000, 0, ReplicaConfig.FullStore.COMPACT),
-                TICK_MILLIS);
-        quota(1_000_000);
-        while (compaction.due(store.publish()).revision() == 0) {
-            put(1_000);
-        }
-        assertThat(store.publish().usage().oldBytes()).isBetween(10_000L, 12_000L);
-    }
-
-    /// Runs a command for each of the keys, and compacts as a leader does.
-    private void write(AutoCompaction compaction, int keys, IntFunction<Command> command) {
-        for (int i = 0; i < keys; i++) {
-            apply(command.apply(i));
-            assertThat(store.publish().isFull()).isFalse();
-            for (long due = compaction.due(store.publish()).revision(); due > 0; due = compaction.due(store.publish()).revision()) {
-                apply(new Command.Compact(due));
-            }
-        }
-    }
-
-    private static Command putKey(int key) {
-        return Write.put(Bytes.utf8("k" + key), Bytes.of(new byte[200]));
-    }
-
-    private static Command deleteKey(int key) {
-        return Write.delete(Bytes.utf8("k" + key));
-    }
-
-    private AutoCompaction afterALargeDeletion(ReplicaConfig.StoreLimits limits, long quotaBytes) {
-        AutoCompaction compaction = new AutoCompaction(limits, TICK_MILLIS);
-        quota(quotaBytes);
-        write(compaction, 90, AutoCompactionTest::putKey);
-        write(compaction, 90, AutoCompactionTest::deleteKey);
-        return compaction;
+    private static ReplicaConfig.StoreLimits limits(long millis, boolean isDefault, long quotaBytes, long indexBytesMax) {
+        return new ReplicaConfig.StoreLimits(millis, 0, isDefault, quotaBytes, ReplicaConfig.FullStore.REFUSE,
+                ReplicaConfig.ValueSettings.of(indexBytesMax, 0));
     }
 
     @ParameterizedTest
-    @CsvSource({"600000, 100000, 0, 0", "600000, 0, 100000, 0", "600000, 0, 0, 10000", "0, 100000, 0, 0"})
-    void deletedKeysStayForTenMinutesEvenDuringTheirRevert(long millis, long quotaBytes, long indexBytesMax, long oldBytesMax) {
-        AutoCompaction compaction = afterALargeDeletion(new ReplicaConfig.StoreLimits(millis, 0, oldBytesMax, quotaBytes,
-                ReplicaConfig.FullStore.COMPACT, ReplicaConfig.ValueSettings.of(indexBytesMax, 0)), quotaBytes);
-        write(compaction, 90, AutoCompactionTest::putKey);
-        assertThat(store.publish().position().compacted()).isZero();
-        int tick = 0;
-        while (tick < 10_000 && compaction.due(store.publish()).revision() == 0) {
-            compaction.ticked(++tick, store.publish().revision());
+    @CsvSource({"0, 100000, 0", "0, 0, 100000", "600000, 100000, 0", "600000, 0, 100000"})
+    void aHistoryThatWasAskedForStaysInAFullStore(long millis, long quotaBytes, long indexBytesMax) {
+        AutoCompaction compaction = new AutoCompaction(limits(millis, false, quotaBytes, indexBytesMax), TICK_MILLIS);
+        quota(quotaBytes);
+
+        for (int i = 0; i < 400; i++) {
+            put(111);
+            assertThat(compaction.due(store.publish()).revision()).isZero();
         }
-        assertThat(tick).isBetween(6_000, 7_800);
+
+        assertThat(store.publish().usage().oldBytes()).isGreaterThan(74_000);
+        assertThat(compaction.isMakingRoom(store.publish())).isFalse();
     }
 
     @Test
-    void deletedKeysMakeRoomBeforeTheStoreIsFull() {
-        write(afterALargeDeletion(ReplicaConfig.StoreLimits.ALL, 100_000), 160, AutoCompactionTest::putKey);
-        assertThat(store.publish().usage().oldBytes()).isLessThanOrEqualTo(25_000);
-    }
-
-    @Test
-    void aNewLeaderSparesADeletionThatItHasNotSeen() {
-        afterALargeDeletion(ReplicaConfig.StoreLimits.ALL, 100_000);
-        AutoCompaction next = new AutoCompaction(ReplicaConfig.StoreLimits.ALL, TICK_MILLIS);
-        next.leads(2, store.publish());
-        write(next, 10, _ -> putKey(0));
-        assertThat(store.publish().position().compacted()).isZero();
-    }
-
-    @Test
-    void everyKeyCanBeOverwrittenOnce() {
+    void theDefaultHistoryStaysIfItsCompactionWouldNotHelp() {
+        AutoCompaction compaction = new AutoCompaction(limits(600_000, true, 100_000, 0), TICK_MILLIS);
         quota(100_000);
-        write(new AutoCompaction(ReplicaConfig.StoreLimits.ALL, TICK_MILLIS), 200, i -> putKey(i % 100));
-        assertThat(store.publish().position().compacted()).isZero();
-    }
+        put(1);
+        put(1);
 
-    @Test
-    void neitherAQueueNorACompactedDeletionRaisesTheLimit() {
-        AutoCompaction compaction = afterALargeDeletion(ReplicaConfig.StoreLimits.ALL, 100_000);
-        apply(new Command.Compact(store.publish().revision()));
-        write(compaction, 1_000, i -> {
-            assertThat(store.publish().usage().oldBytes()).isLessThan(27_000);
-            return i % 2 == 0 ? putKey(i) : deleteKey(i - 1);
-        });
-    }
+        putSmallKeys(750);
 
-    private static ReplicaConfig.StoreLimits limits(long millis, long oldBytesMax, long quotaBytes, long indexBytesMax) {
-        return new ReplicaConfig.StoreLimits(millis, 0, oldBytesMax, quotaBytes, ReplicaConfig.FullStore.COMPACT,
-                ReplicaConfig.ValueSettings.of(indexBytesMax, 0));
+        assertThat(store.publish().isFull()).isTrue();
+        assertThat(compaction.due(store.publish()).revision()).isZero();
     }
 
     private ApiServer apiServer() {
@@ -232,29 +147,28 @@ class AutoCompactionTest {
         assertThat(apiServer()).isEqualTo(ApiServer.COMPACTS);
     }
 
-    /// A version takes 200 bytes. A limit of 100,000 bytes counts as full at 75,000, and 90 % of that is 67,500.
+    /// A version takes 200 bytes. A limit of 100,000 bytes counts as full at 75,000, and 95 % of that is 71,250.
     @ParameterizedTest
-    @CsvSource({"NONE, 100000, 0, 0, quota, 25400", "NONE, 0, 100000, 0, index, 25400", "NONE, 100000, 0, 10000, default_size, 10200",
-            "STARTED, 100000, 0, 10000, quota, 67400", "STARTED, 0, 100000, 10000, index, 67400",
-            "COMPACTS, 100000, 0, 10000, quota, 67400", "COMPACTS, 0, 100000, 10000, index, 67400"})
-    void anEarlyCompactionNamesItsLimitAndKubernetesKeepsAllThatFits(ApiServer server, long quotaBytes, long indexBytesMax,
-            long oldBytesMax, String limit, long oldBytes) {
-        AutoCompaction compaction = new AutoCompaction(limits(600_000, oldBytesMax, quotaBytes, indexBytesMax), TICK_MILLIS);
-        compaction.observe(server, false);
+    @CsvSource({"NONE, true, 100000, 0, quota", "NONE, true, 0, 100000, index", "STARTED, false, 100000, 0, quota",
+            "STARTED, true, 0, 100000, index", "COMPACTS, true, 100000, 0, quota", "COMPACTS, false, 0, 100000, index"})
+    void theDefaultHistoryAndThatOfKubernetesGiveWayJustBeforeALimit(ApiServer server, boolean isDefault, long quotaBytes,
+            long indexBytesMax, String limit) {
+        AutoCompaction compaction = new AutoCompaction(limits(600_000, isDefault, quotaBytes, indexBytesMax), TICK_MILLIS);
+        compaction.observe(server);
         quota(quotaBytes);
         for (int i = 0; i < 400 && compaction.due(store.publish()).revision() == 0; i++) {
             put(111);
         }
         long half = (store.publish().revision() + 1) / 2;
         assertThat(compaction.due(store.publish()))
-                .isEqualTo(new AutoCompaction.Due(half, new EarlyCompaction(half, limit, oldBytes, server != ApiServer.NONE)));
+                .isEqualTo(new AutoCompaction.Due(half, new EarlyCompaction(half, limit, 71_200, server != ApiServer.NONE)));
     }
 
     @ParameterizedTest
     @EnumSource(ApiServer.class)
     void aFullIndexLosesItsWholeHistory(ApiServer server) {
-        AutoCompaction compaction = new AutoCompaction(limits(0, 0, 0, 100_000), TICK_MILLIS);
-        compaction.observe(server, false);
+        AutoCompaction compaction = new AutoCompaction(limits(600_000, true, 0, 100_000), TICK_MILLIS);
+        compaction.observe(server);
         for (int i = 0; i < 375; i++) {
             put(111);
         }
@@ -262,13 +176,12 @@ class AutoCompactionTest {
                 .isEqualTo(new EarlyCompaction(376, Capacity.INDEX, 74_800, server != ApiServer.NONE));
     }
 
-    /// Only the default retention has a limit on the size of old versions.
     @ParameterizedTest
-    @CsvSource({"NONE, 1000000, 2", "STARTED, 1000000, 2", "COMPACTS, 1000000, 0", "NONE, 0, 2", "STARTED, 0, 2", "COMPACTS, 0, 2"})
-    void anExpiredRevisionIsNoEarlyCompactionAndOnlyTheDefaultRetentionYieldsToKubernetes(ApiServer server, long oldBytesMax,
+    @CsvSource({"NONE, true, 2", "STARTED, true, 2", "COMPACTS, true, 0", "NONE, false, 2", "STARTED, false, 2", "COMPACTS, false, 2"})
+    void anExpiredRevisionIsNoEarlyCompactionAndOnlyTheDefaultRetentionYieldsToKubernetes(ApiServer server, boolean isDefault,
             long expected) {
-        AutoCompaction compaction = new AutoCompaction(limits(10_000, oldBytesMax, 0, 0), TICK_MILLIS);
-        compaction.observe(server, false);
+        AutoCompaction compaction = new AutoCompaction(limits(10_000, isDefault, 0, 0), TICK_MILLIS);
+        compaction.observe(server);
         for (int tick = 0; tick <= 100; tick++) {
             put(1);
             compaction.ticked(tick, store.publish().revision());
@@ -283,32 +196,15 @@ class AutoCompactionTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"674, false, false", "675, false, true", "625, true, false", "626, true, true"})
-    void tombstonesMayExceedTheIndexLimitButLessDuringASnapshotTransfer(int keys, boolean sendsSnapshot, boolean compacts) {
-        level = FormatLevel.FREE_TOMBSTONES;
-        AutoCompaction compaction = new AutoCompaction(limits(0, 0, 0, 100_000), TICK_MILLIS);
-        compaction.observe(ApiServer.NONE, sendsSnapshot);
-        putSmallKeys(keys);
-        assertThat(compaction.due(store.publish()).revision()).isZero();
-        apply(Write.of(new Operation.Delete(KeyRange.ALL, false)));
-        assertThat(store.publish().usage().indexBytes()).isEqualTo(200L * keys);
-        long half = (store.publish().revision() + 1) / 2;
-        assertThat(compaction.due(store.publish()).early())
-                .isEqualTo(compacts ? new EarlyCompaction(half, Capacity.INDEX, 200L * keys, false) : null);
-    }
-
-    /// Only a large limit counts as full so late that the tombstones can double it.
     @Test
-    void allKeysOfALargeStoreJustBelowNinetyPercentCanBeDeleted() {
+    void theDeletionOfAllKeysCompactsNothing() {
         level = FormatLevel.FREE_TOMBSTONES;
-        long limit = 32 << 20;
-        AutoCompaction compaction = new AutoCompaction(limits(0, 0, 0, limit), TICK_MILLIS);
-        for (int i = 0; store.publish().usage().indexBytes() < 0.89 * StoreState.fullBytes(limit); i++) {
-            apply(Write.put(Bytes.utf8(i + "k".repeat(50_000)), Bytes.EMPTY));
-        }
-        assertThat(compaction.due(store.publish()).revision()).isZero();
+        AutoCompaction compaction = new AutoCompaction(limits(600_000, true, 0, 100_000), TICK_MILLIS);
+        putSmallKeys(700);
+
         apply(Write.of(new Operation.Delete(KeyRange.ALL, false)));
+
+        assertThat(store.publish().usage().indexBytes()).isEqualTo(140_000);
         assertThat(compaction.due(store.publish()).revision()).isZero();
     }
 
@@ -317,7 +213,7 @@ class AutoCompactionTest {
     void tombstonesMustBeFreeIfDeletingAllKeysWouldNearlyFillTheStore(long quotaBytes, long indexBytesMax, int keys, boolean expected) {
         quota(quotaBytes);
         putSmallKeys(keys);
-        assertThat(new AutoCompaction(limits(0, 0, quotaBytes, indexBytesMax), TICK_MILLIS).needsFreeTombstones(store.publish()))
+        assertThat(new AutoCompaction(limits(0, false, quotaBytes, indexBytesMax), TICK_MILLIS).needsFreeTombstones(store.publish()))
                 .isEqualTo(expected);
     }
 }

@@ -100,7 +100,7 @@ class ConditionTableTest {
     }
 
     private static ReplicaConfig.StoreLimits limits(long quotaBytes, long indexBytes) {
-        return new ReplicaConfig.StoreLimits(0, 0, 0, quotaBytes, ReplicaConfig.FullStore.COMPACT,
+        return new ReplicaConfig.StoreLimits(0, 0, false, quotaBytes, ReplicaConfig.FullStore.REFUSE,
                 ReplicaConfig.ValueSettings.of(indexBytes, 1 << 20));
     }
 

@@ -90,7 +90,7 @@ class FiringAlertsTest {
 
         Site(boolean leads) {
             cluster.links = List.of(link(true, 1));
-            cluster.history = new ReplicaConfig.StoreLimits(0, 0, 0, QUOTA_BYTES, ReplicaConfig.FullStore.COMPACT,
+            cluster.history = new ReplicaConfig.StoreLimits(0, 0, false, QUOTA_BYTES, ReplicaConfig.FullStore.REFUSE,
                     ReplicaConfig.ValueSettings.of(INDEX_BYTES_MAX, 1 << 20));
             cluster.bootstrap(3);
             watched = leads ? cluster.leader() : cluster.follower();

@@ -35,7 +35,7 @@ class QuotaTest {
     private final TestCluster cluster = new TestCluster(1);
 
     private void start(ReplicaConfig.FullStore fullStore) {
-        cluster.history = new ReplicaConfig.StoreLimits(0, 0, 0, QUOTA_BYTES, fullStore);
+        cluster.history = new ReplicaConfig.StoreLimits(0, 0, false, QUOTA_BYTES, fullStore);
         cluster.bootstrap(3);
         cluster.until("all quotas", () -> cluster.store(1).members().values().stream().allMatch(m -> m.quotaBytes() > 0));
     }
@@ -67,7 +67,7 @@ class QuotaTest {
 
     @Test
     void aFullStoreRejectsPutsUntilKeysAreDeleted() {
-        start(ReplicaConfig.FullStore.COMPACT);
+        start(ReplicaConfig.FullStore.REFUSE);
         int puts = 0;
         Result<WriteResponse> last = write(put("0"));
         while (last instanceof Result.Ok<WriteResponse>) {
@@ -88,7 +88,7 @@ class QuotaTest {
 
     @Test
     void theAlarmEndsAfterDeletingAndCompacting() {
-        start(ReplicaConfig.FullStore.COMPACT);
+        start(ReplicaConfig.FullStore.REFUSE);
         int puts = 0;
         while (write(put(String.valueOf(puts), 500)) instanceof Result.Ok<WriteResponse>) {
             puts++;
@@ -106,7 +106,7 @@ class QuotaTest {
     /// A write that does not fit must not be the first sign of a full store.
     @Test
     void theAlarmIsActiveBeforeTheLargestRequestIsRejected() {
-        start(ReplicaConfig.FullStore.COMPACT);
+        start(ReplicaConfig.FullStore.REFUSE);
         int half = (int) QUOTA_BYTES / 2;
         ok(write(put("half", half)));
         ok(write(put("quarter", half / 2)));
@@ -116,7 +116,7 @@ class QuotaTest {
 
     @Test
     void leasesFillTheStore() {
-        start(ReplicaConfig.FullStore.COMPACT);
+        start(ReplicaConfig.FullStore.REFUSE);
         long leases = 0;
         while (command(new Command.GrantLease(leases + 1, 1_000)) instanceof Result.Ok<CommandResult>) {
             leases++;
@@ -129,7 +129,7 @@ class QuotaTest {
 
     @Test
     void overwritingOneKeyNeverFillsTheStore() {
-        start(ReplicaConfig.FullStore.COMPACT);
+        start(ReplicaConfig.FullStore.REFUSE);
         for (int i = 0; i < 200; i++) {
             ok(write(put("k")));
         }
@@ -227,7 +227,7 @@ class QuotaTest {
 
     @Test
     void aRepeatedRequestReturnsItsResultAlthoughTheStoreIsFull() {
-        start(ReplicaConfig.FullStore.COMPACT);
+        start(ReplicaConfig.FullStore.REFUSE);
         RequestId once = new RequestId.IdempotencyKey(Bytes.utf8("once"));
         WriteResponse first = ok(write(put("k"), once));
         int puts = 0;

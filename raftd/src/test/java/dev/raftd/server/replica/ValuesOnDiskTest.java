@@ -57,7 +57,7 @@ class ValuesOnDiskTest {
     }
 
     private void limit(long indexLogBytes, long indexBytesMax) {
-        cluster.history = new ReplicaConfig.StoreLimits(0, 0, 0, 0, ReplicaConfig.FullStore.COMPACT,
+        cluster.history = new ReplicaConfig.StoreLimits(0, 0, false, 0, ReplicaConfig.FullStore.REFUSE,
                 new ReplicaConfig.ValueSettings(indexBytesMax, 0, KeyVersion.INLINE_BYTES_MAX, indexLogBytes));
     }
 
@@ -306,7 +306,7 @@ class ValuesOnDiskTest {
 
     @Test
     void aFullIndexIsCompactedEvenIfTheQuotaRaisesAnAlarm() {
-        cluster.history = new ReplicaConfig.StoreLimits(0, 0, 0, 8L << 30, ReplicaConfig.FullStore.ALARM,
+        cluster.history = new ReplicaConfig.StoreLimits(0, 0, false, 8L << 30, ReplicaConfig.FullStore.ALARM,
                 ReplicaConfig.ValueSettings.of(10_000, 0));
         cluster.bootstrap(1);
         for (int i = 0; i < 300; i++) {

@@ -348,11 +348,11 @@ final class ArchiveReaderTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 1000000", "499999, 1000000", "999999, 2000000", "7200000, 8000000"})
+    @CsvSource({"0, 1000000000", "7200000, 1000000000", "999999999, 2000000000", "7200000000, 8000000000"})
     void theRevisionIsAdvancedBeyondTheLostOnes(long lost, long expected) {
         TargetDirectory target = new TargetDirectory("new", () -> RealDisk.open(dir), Founders.alone(new Identity(1, 2), null),
                 TargetDirectory.RevisionBump.DEFAULT, "now");
-        assertThat(ArchiveRestore.beyond(lost, target).bump().revisions()).isEqualTo(expected);
+        assertThat(target.bumpedBeyond(lost).bump().revisions()).isEqualTo(expected);
     }
 
     @Test

@@ -84,7 +84,7 @@ class SelfRepairTest {
 
     /// Returns the plan after the changes of the directory.
     private StartPlan decide(StartFacts.Stage stage) {
-        StartPlan plan = StartPlan.of(new StartFacts(PLAN, StartFacts.Progress.WAITING, stage, null));
+        StartPlan plan = StartPlan.of(new StartFacts(PLAN, StartFacts.Progress.WAITING, stage, null, null));
         if (plan instanceof StartPlan.SetAside(RepairNote note, StartPlan then)) {
             repair.setAside(note);
             plan = then;
@@ -138,7 +138,7 @@ class SelfRepairTest {
     void aMemberThatHasServedWritesBesideALoneWitnessOfARollbackRestarts() throws IOException {
         try (DataDir dir = DataDir.open(disk, new Identity(2, CLUSTER))) {
             Recovery.Recovered recovered = Recovery.open(dir, new LogConfig(4096, 1 << 20, 0, 0, 0));
-            recovered.verdicts().storeDispute(3);
+            recovered.verdicts().marks().parted(3);
             recovered.log().close();
             var _ = dir.start(20, 1);
         }

@@ -1,0 +1,46 @@
+package dev.raftd.server.recovery;
+
+import dev.raftd.server.archive.ArchiveFinding;
+import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.storage.DataDirRewrite;
+import dev.raftd.server.storage.Disk;
+import dev.raftd.server.storage.StorageException;
+import java.util.List;
+
+/// A revision that clients may have seen, according to earlier data. Data that cannot be read is no evidence.
+///
+/// @param place       names that data
+/// @param isUnwritten whether the data stems from a restore, and no key has changed since
+public record SeenRevision(long revision, String place, boolean isUnwritten) {
+    public static final SeenRevision NONE = new SeenRevision(0, "", false);
+
+    /// Replays the data of a stopped member. Changes nothing.
+    public static SeenRevision inDirectory(Disk root) {
+        try {
+            if (!DataDirRewrite.hasData(root) || DataDirRewrite.foundersIfUnstarted(root) != null) {
+                return NONE;
+            }
+            try (Survivor member = Survivor.open(root.path(""), root)) {
+                if (!member.isUsable()) {
+                    return NONE;
+                }
+                StoreState store = RecoveredStore.of(member, member.lastIndex()).publish();
+                return new SeenRevision(store.revision(), "the data in " + root.path(""), store.revision() == store.position().compacted());
+            }
+        } catch (RecoveryException | StorageException e) {
+            return NONE;
+        }
+    }
+
+    /// Counts only an archive that a cluster at one of these peer URLs has written.
+    public static SeenRevision inArchive(ArchiveFinding archive, List<String> peerUrls) {
+        return archive instanceof ArchiveFinding.Present present && present.sites().hasDataOf(0, peerUrls)
+                ? new SeenRevision(present.sites().lastRevision(), "the archive " + present.location(), false)
+                : NONE;
+    }
+
+    /// A watch resumes with the next revision, and ends only if that is below the compaction. Repeating a restore reuses no revision.
+    boolean isPassed(long base, long step) {
+        return revision <= base || base + step > revision + 1 || (isUnwritten && base + step == revision);
+    }
+}
