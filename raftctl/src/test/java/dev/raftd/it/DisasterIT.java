@@ -181,7 +181,7 @@ class DisasterIT {
         try (Member forced = cluster.member(1).withCommand(command -> command, Map.of("ETCD_FORCE_NEW_CLUSTER", "true"))) {
             forced.start();
             forced.awaitStartOrExit();
-            RealCluster.await("the backup", () -> forced.status().backup().revision() > 1_000_000, forced::output);
+            RealCluster.await("the backup", () -> forced.status().backup().revision() > 1_000_000_000, forced::output);
             assertThat(forced.output()).contains("--force-new-cluster: the log ends at", "the archive is newer");
             assertThat(cluster.ctl("backup", "verify").out()).contains("revisions 1 to 61", "restore at revision 11", "verified: all");
         }
@@ -195,10 +195,14 @@ class DisasterIT {
         cluster.awaitArchived();
         cluster.rollBackTo(copies);
         var _ = cluster.awaitWhy(1, "lacks the revisions 12 to 61");
-        cluster.awaitArchived();
+        cluster.await("the new timeline", () -> cluster.ctl("backup", "verify").out().contains("rollback at revision 11"));
         cluster.close();
         cluster.start(ALL);
-        cluster.awaitArchived();
+        for (int n : ALL) {
+            Member member = cluster.member(n);
+            cluster.await("the refusal", () -> member.hasStarted() && member.get("/v1/kv/key-1").body().contains("rolled_back"));
+            assertThat(member.put("late", "refused", "late").body()).contains("rolled_back");
+        }
         return copied;
     }
 
@@ -263,7 +267,7 @@ class DisasterIT {
         assertThat(cluster.ctl("why", "--check").status()).isPositive();
         cluster.carryOut(DisasterCluster.accepted(why));
         assertThat(cluster.member(1).status().backup().lost()).isEmpty();
-        assertThat(cluster.ctl("backup", "verify").out()).contains("revisions 1000016 to 1000017", "verified: all");
+        assertThat(cluster.ctl("backup", "verify").out()).contains("revisions 1000000016 to 1000000017", "verified: all");
     }
 
     @Test
@@ -306,11 +310,11 @@ class DisasterIT {
     void anOperatorCanAcceptARollback() throws Exception {
         found(Launcher.ETCD, false);
         cluster.acknowledged.keySet().retainAll(rollBack().keySet());
-        cluster.assertComplete();
         assertThat(cluster.ctl("why", "--check").status()).isPositive();
         assertThat(cluster.member(1).get("/metrics").body()).contains("raftd_backup_lost_revisions 50");
         assertThat(cluster.awaitWhy(1, "rolled_back")).contains("'raftctl backup clear-alarm'");
         assertThat(cluster.ctl("backup", "clear-alarm").out()).startsWith("cleared; ");
+        cluster.assertComplete();
         assertThat(cluster.ctl("why").out()).doesNotContain("rolled_back");
         assertThat(cluster.ctl("backup", "clear-alarm").out()).contains("no alarm");
     }
@@ -321,6 +325,9 @@ class DisasterIT {
         Map<String, String> earlier = Map.copyOf(cluster.acknowledged);
         cluster.lose(ALL);
         cluster.acknowledged.clear();
+        for (int n : ALL) {
+            assertThat(Dist.run("raftd", "recover", "start-empty", cluster.data(n).toString()).status()).isZero();
+        }
         cluster.start(ALL);
         cluster.write(1, 30);
         assertThat(cluster.ctl("compact", "31").status()).isZero();

@@ -6,8 +6,11 @@ import dev.raftd.api.MembersResponse;
 import dev.raftd.api.Paths;
 import dev.raftd.server.process.ExitStatus;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,7 +63,28 @@ final class LostDirectoryIT {
         assertThat(member.get(Paths.MEMBERS, MembersResponse.class).members().getFirst().clientUrl()).as("the announced URL").isNull();
 
         assertThat(member.get(Paths.KV + "/kept?serializable=true").statusCode()).isEqualTo(200);
-        assertThat(machines.shell("raftctl snapshot save rescue.snap -e " + member.clientUrl)).contains("keys 1");
+        assertThat(machines.shell("raftctl snapshot save rescue.snap --serializable -e " + member.clientUrl)).contains("keys 1");
+    }
+
+    @Test
+    void aMemberWithARelativeDirectoryOutlivesTheRenamingOfItsWorkingDirectory(@TempDir Path parent) throws Exception {
+        Path before = Files.createDirectory(parent.resolve("before"));
+        try (Member member = machines.create(1, Path.of("data"), urls.subList(0, 1)).withCommand(
+                words -> Stream.concat(Stream.of("sh", "-c", "cd \"$0\" && exec \"$@\"", before.toString()), words.stream()).toList(),
+                Map.of())) {
+            member.start();
+            machines.write(member, "kept");
+
+            Files.move(before, parent.resolve("after"));
+
+            // these need new segments
+            for (int i = 0; i < 10; i++) {
+                assertThat(member.put("large", "v".repeat(600_000), "large" + i).statusCode()).isEqualTo(200);
+            }
+            assertThat(member.status().alarms()).isEmpty();
+            assertThat(member.stop()).isZero();
+            assertThat(before).doesNotExist();
+        }
     }
 
     @Test

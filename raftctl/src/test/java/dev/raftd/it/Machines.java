@@ -38,6 +38,12 @@ final class Machines implements AutoCloseable {
     }
 
     Member start(int number, Path data, List<String> peerUrls, String... options) throws IOException {
+        Member member = create(number, data, peerUrls, options);
+        member.start();
+        return member;
+    }
+
+    Member create(int number, Path data, List<String> peerUrls, String... options) {
         String client = urls(1).getFirst();
         String list = IntStream.range(0, peerUrls.size()).mapToObj(i -> "m" + (i + 1) + "=" + peerUrls.get(i))
                 .collect(Collectors.joining(","));
@@ -47,7 +53,6 @@ final class Machines implements AutoCloseable {
         words.addAll(List.of(options));
         Member member = new Member(number, client, dir.resolve("m" + number + "-" + started.size() + ".log"), words, Map.of());
         started.add(member);
-        member.start();
         return member;
     }
 

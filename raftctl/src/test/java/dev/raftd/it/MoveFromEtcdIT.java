@@ -217,7 +217,7 @@ final class MoveFromEtcdIT {
             }
             List<Member> members = three(RAFTD);
             assertWatchIsCompacted(members.get(1), revision + 1);
-            revision += 1_000_000;
+            revision += 1_000_000_000;
             assertThat(etcdctl(members.get(2), "snapshot save " + format + ".db && etcdctl snapshot status -w json " + format + ".db"))
                     .contains("\"revision\":" + revision + ",");
             put(members.get(0), 2);

@@ -95,12 +95,12 @@ final class RecoverIT {
                 recovered.toString(), "--id", "4", "--peer-url", peerUrl, "--report", report.toString());
         assertThat(applied.status()).as(applied.err()).isZero();
         assertThat(Files.readString(report)).isEqualTo(applied.out()).isEqualTo(Files.readString(recovered.resolve("recovery.txt")))
-                .contains("revision " + (revision + 1_000_000) + " (advanced by 1000000), " + WRITES + " keys");
+                .contains("revision " + (revision + 1_000_000_000) + " (advanced by 1000000000), " + WRITES + " keys");
 
         try (Member fourth = new Member(4, peerUrl, ports.get(1), dir)) {
             fourth.start();
             requireAllKeys(fourth);
-            assertThat(Member.JSON.readValue(put(fourth, "after"), WriteResponse.class).revision()).isEqualTo(revision + 1_000_001);
+            assertThat(Member.JSON.readValue(put(fourth, "after"), WriteResponse.class).revision()).isEqualTo(revision + 1_000_000_001);
             assertThat(fourth.post("/v3/kv/range", "{\"key\":\"YQ==\",\"revision\":" + revision + "}").body())
                     .contains("has been compacted");
             requireOldMemberStaysOut(dir, peerUrl);
@@ -179,9 +179,9 @@ final class RecoverIT {
             seventh.start();
             requireAllKeys(seventh);
             GetResponse first = seventh.get(Paths.KV + "/key0", GetResponse.class);
-            assertThat(first.revision()).isEqualTo(revision + 1_000_000);
+            assertThat(first.revision()).isEqualTo(revision + 1_000_000_000);
             assertThat(first.kv().modRevision()).isEqualTo(2);
-            assertThat(Member.JSON.readValue(put(seventh, "after"), WriteResponse.class).revision()).isEqualTo(revision + 1_000_001);
+            assertThat(Member.JSON.readValue(put(seventh, "after"), WriteResponse.class).revision()).isEqualTo(revision + 1_000_000_001);
         }
         byte[] damaged = Files.readAllBytes(backup);
         damaged[damaged.length / 2] ^= 1;

@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// An empty member starts with the options of a founder, although it belongs to a cluster.
 @Tag("full")
@@ -75,6 +77,15 @@ final class SecondClusterIT {
         assertThat(first.get("/health").statusCode()).isEqualTo(503);
 
         second.kill();
+        first.kill();
+        first.start();
+        String why = machines.awaitWhy(List.of(first), "founded a second cluster");
+        assertThat(first.put("late", "refused", "late").body()).contains("state_differs");
+
+        assertThat(why).contains("delete '" + machines.data(1) + "/wal/founded-twice'");
+        first.stop();
+        machines.shell("rm 'data 1/wal/founded-twice'");
+        first.start();
         machines.write(first, "late");
         second.start();
         machines.awaitWhy(List.of(first), "second_cluster");
@@ -125,13 +136,43 @@ final class SecondClusterIT {
         majority.forEach(member -> machines.write(member, "new" + member.id));
         leftover.start();
         machines.awaitWhy(List.of(removed), "second_cluster");
-        // why also shows the alarms of the peers; only its own tells that the member has stored the dispute
-        machines.await("its own alarm", () -> removed.get(Paths.STATUS).body().contains("second_cluster"));
         removed.kill();
         removed.start();
         majority.forEach(member -> machines.write(member, "later" + member.id));
         machines.await("the alarm after the restart", () -> removed.get(Paths.STATUS).body().contains("second_cluster"));
         machines.write(removed, "last");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"lease grant 3600, false", "user add alice:secret, false", "put new value, true"})
+    void anyWriteOfAMajorityThatWasRolledBackOutweighsALoneWitness(String write, boolean restarts) throws Exception {
+        List<Member> members = machines.found(urls);
+        List<Member> majority = members.subList(0, 2);
+        members.forEach(Member::kill);
+        machines.shell("mkdir earlier && cp -a 'data 1' 'data 2' earlier");
+        for (Member member : members) {
+            member.start();
+        }
+        members.forEach(member -> machines.write(member, "lost" + member.id));
+        members.forEach(Member::kill);
+        machines.shell("rm -r 'data 1' 'data 2' && mv earlier/* .");
+        for (Member member : majority) {
+            member.start();
+        }
+        majority.forEach(member -> machines.awaitKey(member, "kept"));
+        machines.shell("raftctl " + write + " -e " + majority.getFirst().clientUrl);
+        for (Member member : restarts ? majority : List.<Member>of()) {
+            member.kill();
+            member.start();
+            machines.awaitKey(member, "new");
+        }
+
+        members.getLast().start();
+
+        for (Member member : majority) {
+            machines.await("the alarm", () -> member.get(Paths.STATUS).body().contains("second_cluster"));
+            machines.write(member, "later" + member.id);
+        }
     }
 
     @Test

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `raftctl why` names the client and the prefix behind a store that fills, and behind keys that vanish.
 @Tag("full")
@@ -97,6 +99,37 @@ final class SpaceIT {
                     () -> raftctl(member, "why"));
             assertThat(raftctl(member, "why")).contains("too much for the quota", "Kubernetes relies on", "a larger --quota");
             assertThat(member.output()).contains("the leader compacted the history early");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "1h"})
+    void aHistoryThatWasAskedForIsWarnedOfAndKeptInAFullStore(String retention, @TempDir Path dir) throws Exception {
+        try (RealCluster cluster = RealCluster.steady(dir, 1, "--quota", "4MiB", "--auto-compaction-retention", retention)) {
+            Member member = cluster.awaitLeader();
+            for (int i = 0; i < 27; i++) {
+                assertThat(putLog(member, 0)).isEqualTo(200);
+            }
+            RealCluster.await("the warning", () -> raftctl(member, "why").contains("raftctl compact"), () -> raftctl(member, "why"));
+
+            for (int i = 0; i < 20; i++) {
+                putLog(member, 0);
+            }
+
+            assertThat(member.put("k", "refused", "k").body()).contains("store_full");
+            assertThat(member.get("/v1/kv/%2Flogs%2Fapp%2F0?revision=2").statusCode()).isEqualTo(200);
+            raftctl(member, "compact", "28");
+            assertThat(member.put("k", "accepted", "later").statusCode()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void theDefaultHistoryGivesWayInsteadOfAPut(@TempDir Path dir) throws Exception {
+        try (RealCluster cluster = RealCluster.steady(dir, 1, "--quota", "4MiB")) {
+            Member member = cluster.awaitLeader();
+            for (int i = 0; i < 100; i++) {
+                assertThat(putLog(member, 0)).isEqualTo(200);
+            }
         }
     }
 

@@ -143,6 +143,36 @@ final class RevertIT {
     }
 
     @Test
+    void anUnfinishedRevertIsFinishedFromItsPlanAfterACompaction(@TempDir Path state) throws IOException {
+        Map<String, String> environment = Map.of("RAFTCTL_USER", "root:secret", "XDG_STATE_HOME", state.toString());
+        String revision = script("put p/1 old\nput p/2 old\nput p/3 old\n");
+        String before = export("p/");
+        script("del p/1\nput p/2 new\ndel p/3\nput p/4 new\n");
+        String[] revert = {"revert", "--prefix", "p/", "--to", revision};
+        Run first = root().environment(environment).onTerminal().input(yesAfter("put p/1 mine\nput p/4 mine\n")).run(revert);
+        assertThat(first.out()).contains("reverted 2 keys, left 2");
+        script("compact " + script("put q 1\n") + "\n");
+
+        Run second = root().environment(environment).onTerminal().input("y\n").run(revert);
+
+        assertThat(succeeded(second)).contains("from the plan", "reverted 2 keys");
+        assertThat(export("p/")).isEqualTo(before);
+        assertThat(state.resolve("raftctl")).isEmptyDirectory();
+    }
+
+    @Test
+    void writesNothingIfThePlanCannotBeKept() throws IOException {
+        String revision = script("put r/1 old\n");
+        script("del r/1\n");
+
+        Run run = root().environment(Map.of("RAFTCTL_USER", "root:secret", "XDG_STATE_HOME", dir.resolve("log").toString()))
+                .run("revert", "--prefix", "r/", "--to", revision, "-y");
+
+        assertThat(run.err()).contains("nothing was changed", "XDG_STATE_HOME");
+        assertThat(succeeded(root().run("get", "r/1", "--print-value-only"))).isEmpty();
+    }
+
+    @Test
     void canPutBackOnlyTheDeletedKeys() throws IOException {
         String revision = script("put f/1 old\nput f/2 old\n");
         script("del f/ --prefix\nput f/2 again\nput f/3 new\n");

@@ -264,7 +264,7 @@ final class CopyFailuresIT extends CopySiteFixture {
         assertThat(promote(copy, "?dryRun=true")).isEqualTo(revision);
         assertThat(copy.follow().state()).isEqualTo(FollowStatus.STANDBY);
         long promoted = promote(copy, "");
-        assertThat(promoted).isEqualTo(revision + 1_000_000);
+        assertThat(promoted).isEqualTo(revision + 1_000_000_000);
         try (EventLog watch = new EventLog(copy.client(), revision + 1)) {
             assertThat(watch.next().getCompactRevision()).isEqualTo(promoted);
         }

@@ -288,7 +288,7 @@ final class CopyIT {
         StoreProcess restored = site.restored(CopySite.Launcher.RAFTD_START, archive);
         assertThat(restored.keys(0)).isEqualTo(etcd.keys(0));
         assertThat(restored.member().status().follow()).isNull();
-        assertThat(restored.put("restore", "2", restored.grant(HOUR_SECONDS))).isEqualTo(revision + 1_000_001);
+        assertThat(restored.put("restore", "2", restored.grant(HOUR_SECONDS))).isEqualTo(revision + 1_000_000_001);
         restored.kill();
     }
 }

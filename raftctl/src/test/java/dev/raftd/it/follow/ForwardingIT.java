@@ -275,7 +275,7 @@ final class ForwardingIT extends CopySiteFixture {
         assertThat(copy.member().post(Paths.FOLLOW_PROMOTE, "").body()).contains("source_running");
         etcd.kill();
         long promoted = copy.post(Paths.FOLLOW_PROMOTE, RevisionResponse.class).revision();
-        assertThat(promoted).isEqualTo(revision + 1_000_000);
+        assertThat(promoted).isEqualTo(revision + 1_000_000_000);
 
         etcd.restart();
         assertThat(copy.put("b", "1")).isEqualTo(promoted + 1);

@@ -226,7 +226,8 @@ class FiringAlertsTest {
                 new AlertFault("RaftdLeaseLeak", site -> clients(site,
                         accounts -> accounts.add(CLIENT, null, new Load(new Load.Calls(20_000, 20_000, 0, 0, 0), 0, 0, 0, 20_000), null),
                         20_000, null)),
-                new AlertFault("RaftdAlarm", site -> raise(site, new MemberCondition.TermJump(9, "MsgVote", 1L << 50, 2))));
+                new AlertFault("RaftdAlarm", site -> raise(site, new MemberCondition.FoundedTwice(2, "/data"))),
+                new AlertFault("RaftdAlarmWarning", site -> raise(site, new MemberCondition.TermJump(9, "MsgVote", 1L << 50, 2))));
     }
 
     /// One client has sent these requests in a second.

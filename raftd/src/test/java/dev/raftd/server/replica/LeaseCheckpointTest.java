@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.TransferResponse;
 import dev.raftd.raftpb.MessageType;
+import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.lease.LeaseClock.LeaseTime;
 import dev.raftd.server.reply.Result;
 import dev.raftd.server.storage.SimDisks;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -95,6 +98,27 @@ final class LeaseCheckpointTest {
             cluster.start(id);
         }
         assertThat(remainingSeconds()).isBetween(20L, 26L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLeaseIsReportedGoneOnlyOnceItsExpiryIsApplied(boolean renew) {
+        start(new ReplicaConfig.Features(FormatLevel.NEWEST, 0));
+        long leader = cluster.leader();
+        pass(TTL_SECONDS - 1);
+        cluster.drops = message -> message.type() == MessageType.MSG_APP;
+        pass(3);
+        List<Result<LeaseTime>> answers = new ArrayList<>();
+
+        cluster.replica(leader).requests().lease(LEASE, renew, answers::add);
+        cluster.tick(2);
+
+        assertThat(answers).isEmpty();
+        assertThat(cluster.store(leader).leaseCount()).isOne();
+        cluster.drops = _ -> false;
+        cluster.until("the answer", () -> !answers.isEmpty());
+        assertThat(TestCluster.ok(answers.getFirst())).isNull();
+        assertThat(cluster.store(leader).leaseCount()).isZero();
     }
 
     @Test

@@ -3,10 +3,12 @@ package dev.raftd.server.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.condition.Effects;
-import dev.raftd.raftpb.MessageType;
+import dev.raftd.server.kv.Command;
 import dev.raftd.server.storage.Recovery;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A follower that has served writes hears from another follower that it was removed.
 final class LossClaimsTest {
@@ -16,7 +18,6 @@ final class LossClaimsTest {
     private final long witness = 1 + 2 + 3 - leader - member;
     private final LossClaims claims = new LossClaims(cluster.replica(member), Objects.requireNonNull(cluster.nodes.get(member).recovered),
             "/data", () -> (_, _) -> null);
-    private final int timeoutTicks = cluster.limits.requestTimeoutTicks() + 1;
 
     LossClaimsTest() {
         // the members announce themselves at a tick
@@ -30,17 +31,46 @@ final class LossClaimsTest {
         return claims.mustStop(claimant, LossClaims.Claim.REMOVAL);
     }
 
+    @ParameterizedTest
+    @CsvSource({"LATER_START, DIALED, true, false, RUN_APART", "OTHER_DIRECTORY, CALLING_STRANGER, true, false, RUN_APART",
+            "REMOVAL, DIALED, true, true, STOP", "OTHER_DIRECTORY, DIALED, true, true, STOP", "LATER_START, DIALED, false, false, STOP",
+            "OTHER_DIRECTORY, DIALED, false, false, REFUSE_AND_STOP", "OTHER_DIRECTORY, CALLING_STRANGER, false, false, REFUSE",
+            "OTHER_DIRECTORY, CALLING_MEMBER, false, false, WAIT", "LATER_START, CALLING_STRANGER, false, false, WAIT"})
+    void onlyAMemberWithWritesRunsApart(LossClaims.Claim claim, ClaimRules.Witness caller, boolean hasWrites, boolean isDisowned,
+            ClaimRules.Outcome expected) {
+        assertThat(new ClaimRules(claim, caller, hasWrites, isDisowned).outcome()).isEqualTo(expected);
+    }
+
+    private LossClaims restarted() {
+        cluster.kill(member);
+        cluster.start(member);
+        cluster.tick(3);
+        return new LossClaims(cluster.replica(member), Objects.requireNonNull(cluster.nodes.get(member).recovered), "/data",
+                () -> (_, _) -> null);
+    }
+
     @Test
-    void aReadThatTimesOutIsRepeatedAtTheNextClaim() {
-        cluster.drops = message -> message.type() == MessageType.MSG_READ_INDEX;
-        assertThat(mustStop(witness)).isFalse();
-        cluster.tick(timeoutTicks);
-        assertThat(mustStop(witness)).isFalse();
-        cluster.drops = _ -> false;
-        assertThat(mustStop(witness)).isFalse();
-        cluster.settle();
-        assertThat(mustStop(witness)).isFalse();
-        assertThat(cluster.replica(member).conditions().has(Effects.SECOND_CLUSTER)).isTrue();
+    void writesFromBeforeTheLastMeetingDoNotCount() {
+        claims.met(witness);
+
+        assertThat(restarted().mustStop(witness, LossClaims.Claim.LATER_START)).isTrue();
+    }
+
+    @Test
+    void aLeaseSinceTheLastMeetingCountsAlsoAfterARestart() {
+        claims.met(witness);
+        var _ = restarted();
+        TestCluster.ok(cluster.<CommandResult>ask(reply -> cluster.replica(leader).requests().write(new Command.GrantLease(7, 60), null, reply)));
+        cluster.converge();
+
+        assertThat(restarted().mustStop(witness, LossClaims.Claim.LATER_START)).isFalse();
+    }
+
+    @Test
+    void aRemovalIsRealIfThisProcessHasMetItsWitness() {
+        claims.met(witness);
+
+        assertThat(mustStop(witness)).isTrue();
     }
 
     @Test
@@ -54,7 +84,6 @@ final class LossClaimsTest {
         assertThat(mustStop(witness)).isFalse();
     }
 
-    /// Without a client URL, a store whose log begins with a snapshot looks like a restored one that has never run.
     @Test
     void aMemberThatHasAppliedWritesBeforeAnyAnnouncementDoesNotStop() {
         ReplicaConfig.ReplicaLimits d = ReplicaConfig.ReplicaLimits.DEFAULT;
@@ -70,14 +99,6 @@ final class LossClaimsTest {
         assertThat(young.store(id).members().values()).allMatch(each -> each.clientUrls() == null);
 
         assertThat(ofYoung.mustStop(young.leader(), LossClaims.Claim.OTHER_DIRECTORY)).isFalse();
-    }
-
-    @Test
-    void aMemberThatFindsNoLeaderStops() {
-        cluster.isolate(member);
-        assertThat(mustStop(witness)).isFalse();
-        cluster.tick(timeoutTicks);
-        assertThat(mustStop(witness)).isTrue();
     }
 
     @Test
