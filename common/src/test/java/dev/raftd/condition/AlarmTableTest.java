@@ -21,8 +21,8 @@ class AlarmTableTest {
             case DIVERGED -> "[this store differs](#when-members-disagree)";
             case FOUNDED_TWICE -> "[founded a second cluster](membership.md#no-second-cluster)";
             case DIRECTORY_LOST -> "[directory gone](#a-running-member-loses-its-directory)";
-            case ROLLED_BACK -> "[acknowledged writes are missing](archive.md#timelines)";
-            case COPY_STOPPED -> "[a copy no longer follows](copy.md)";
+            case ROLLED_BACK -> "[acknowledged writes are missing](archive.md#after-a-rollback)";
+            case COPY_STOPPED -> "[a copy no longer follows](copy.md#when-something-fails)";
             case DISK_FULL -> "[disk full](#disks)";
             case FENCED -> "CORRUPT is active; critical";
             case STORE_FULL -> "[quota or index limit](capacity.md#size-of-the-store); critical";

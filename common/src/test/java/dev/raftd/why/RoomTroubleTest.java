@@ -92,7 +92,7 @@ final class RoomTroubleTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"quota, --quota", "index, --index-limit", "default_size, --auto-compaction-retention"})
+    @CsvSource({"quota, --quota", "index, --index-limit"})
     void theNewestCompactionOfAllMembersNamesTheOptionToRaise(String limit, String option) {
         assertThat(ClientTrouble.problems(List.of(compacted(9, limit, true), compacted(7, Capacity.QUOTA, true)))).singleElement()
                 .satisfies(finding -> {

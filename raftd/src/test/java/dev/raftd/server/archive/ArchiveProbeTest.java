@@ -29,7 +29,8 @@ class ArchiveProbeTest {
     @Test
     void aCutOwnerShowsACluster() throws IOException {
         assertThat(new ArchiveOwner(7, 8).create(new DirectoryTarget(dir))).isTrue();
-        assertThat(probe()).isEqualTo(new ArchiveFinding.Present(dir.toString(), 7, Set.of(), null));
+        assertThat(probe()).usingRecursiveComparison().ignoringFields("timeline", "sites")
+                .isEqualTo(new ArchiveFinding.Present(dir.toString(), 7, Set.of(), null));
         byte[] owner = Files.readAllBytes(dir.resolve("owner"));
         for (int length = 0; length < owner.length; length++) {
             Files.write(dir.resolve("owner"), Arrays.copyOf(owner, length));

@@ -104,7 +104,7 @@ final class RestoreCommandTest {
     void membersThatRestoreTheSameDataFormOneCluster() throws Exception {
         succeed("restore @backup --data-dir @a --name a --initial-cluster " + THREE + " --initial-advertise-peer-urls http://localhost:1");
         succeed("restore @backup --data-dir @b --name=b --initial-cluster=c=http://127.0.0.1:3,b=http://127.0.0.1:2,a=http://127.0.0.1:1 "
-                + "--bump-revision 1000000 --mark-compacted --wal-dir @unused --initial-memory-map-size 1 -w json");
+                + "--bump-revision 1000000000 --mark-compacted --wal-dir @unused --initial-memory-map-size 1 -w json");
         assertThat(identity("b").clusterId()).isEqualTo(identity("a").clusterId());
         assertThat(identity("b").memberId()).isEqualTo(etcd("--data-dir @new --name b --initial-cluster " + THREE).id());
         succeed("restore @backup --data-dir @token --name c --initial-cluster-token other --initial-cluster " + THREE);
@@ -294,7 +294,7 @@ final class RestoreCommandTest {
     @Test
     void theRevisionIsAdvancedAndCompactedUnlessTheFlagsSayOtherwise() {
         succeed("restore @backup --data-dir @default");
-        assertThat(output).contains("compacted at revision 1000001");
+        assertThat(output).contains("compacted at revision 1000000001");
         succeed("restore @backup --data-dir @move --bump-revision 0");
         assertThat(output).contains("revision 1, ", "history: kept");
         succeed("restore @backup --data-dir @kept --bump-revision 7 --mark-compacted=false");
@@ -367,7 +367,7 @@ final class RestoreCommandTest {
 
         Files.createDirectories(dir.resolve("other/lost+found"));
         succeed("recover apply --as-new-cluster --i-accept-two-clusters --from @link @volume --data-dir @other --id 5");
-        assertThat(output).contains("compacted at revision 2000001");
+        assertThat(output).contains("compacted at revision 2000000001");
     }
 
     @Test

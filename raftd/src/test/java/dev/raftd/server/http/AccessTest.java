@@ -385,7 +385,7 @@ final class AccessTest extends UsersServerTest {
         assertThat(server.routes()).filteredOn(route -> route.listeners().contains(ListenerRole.PEERS)).extracting(Route::name)
                 .containsExactlyInAnyOrder("lease", "lease_keep_alive", "member_add", "member_remove", "member_promote", "member_replace",
                         "transfer", "limit_set", "why", "clients", "authors", "journey", "incidents", "live_frames", "follow_promote",
-                        "follow_forward", "follow_switch", "follow_finish");
+                        "follow_forward", "follow_switch", "follow_finish", "backup_clear_alarm");
         assertThat(requests.services.methods().keySet()).filteredOn(path -> requests.services.methods().get(path).isForwarded())
                 .extracting(path -> path.substring(path.lastIndexOf('/') + 1))
                 .containsExactlyInAnyOrder("LeaseKeepAlive", "LeaseTimeToLive", "MemberAdd", "MemberRemove", "MemberPromote",

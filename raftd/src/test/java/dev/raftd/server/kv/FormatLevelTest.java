@@ -28,7 +28,7 @@ final class FormatLevelTest {
     private final StoreDriver driver = new StoreDriver();
 
     @ParameterizedTest
-    @CsvSource({"0, 1, command format 0", "9, 1, command format 9", "6, 35, command kind 35 in format 6",
+    @CsvSource({"0, 1, command format 0", "10, 1, command format 10", "6, 35, command kind 35 in format 6",
             "7, 40, command kind 40 in format 7",
             "5, 26, command kind 26 in format 5",
             "3, 22, command kind 22 in format 3", "255, 1, command format 255",
@@ -71,9 +71,9 @@ final class FormatLevelTest {
         snapshot[SNAPSHOT_FORMAT_OFFSET]++;
         StoreTally later = new StoreTally();
         later.add(snapshot);
-        assertThatThrownBy(later::requireKnownFormat).hasMessageContaining("format 10");
+        assertThatThrownBy(later::requireKnownFormat).hasMessageContaining("format 11");
         SnapshotDecoder decoder = new SnapshotDecoder();
-        assertThatThrownBy(() -> decoder.add(snapshot)).hasMessageContaining("unsupported snapshot format 10");
+        assertThatThrownBy(() -> decoder.add(snapshot)).hasMessageContaining("unsupported snapshot format 11");
         assertThat(decoder.isNewerFormat()).isTrue();
     }
 

@@ -41,8 +41,8 @@ final class SingleMemberClusterTest {
     private static void assertConverted(Disk data) throws RecoveryException, IOException {
         assertThat(DataDir.identityOf(data)).isEqualTo(new Identity(1, 77));
         StoreState state = store(data).publish();
-        assertThat(state.revision()).isEqualTo(1_000_003);
-        assertThat(state.position().compacted()).as("watchers must read their keys again").isEqualTo(1_000_003);
+        assertThat(state.revision()).isEqualTo(1_000_000_003);
+        assertThat(state.position().compacted()).as("watchers must read their keys again").isEqualTo(1_000_000_003);
         assertThat(state.usage().keys()).isEqualTo(2);
         assertThat(state.members().values()).containsExactly(new MemberInfo(1, "http://peer1", null));
         assertThat(state.membership().removed()).containsOnlyKeys(2L, 3L);

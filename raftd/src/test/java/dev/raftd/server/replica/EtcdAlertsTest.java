@@ -48,8 +48,8 @@ final class EtcdAlertsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"8000000000, 1000000, COMPACT, 1", "8000000000, 1000000, ALARM, 1", "8000000000, 1000000, ALARM, 20000",
-            "1000000, 8000000, COMPACT, 1", "1000000, 8000000, ALARM, 1"})
+    @CsvSource({"8000000000, 1000000, REFUSE, 1", "8000000000, 1000000, ALARM, 1", "8000000000, 1000000, ALARM, 20000",
+            "1000000, 8000000, REFUSE, 1", "1000000, 8000000, ALARM, 1"})
     void theSizeReachesTheQuotaWhenPutsFailAtAnyLimit(long quota, long indexLimit, ReplicaConfig.FullStore mode, int valueBytes) {
         cluster.history = new ReplicaConfig.StoreLimits(0, 0, false, quota, mode, ReplicaConfig.ValueSettings.of(indexLimit, 1 << 20));
         start(1);

@@ -35,7 +35,7 @@ final class FreeTombstonesTest {
 
     private void start(long quotaBytes, long indexBytesMax) {
         cluster.announcesLevels = true;
-        cluster.history = new ReplicaConfig.StoreLimits(3_600_000, 0, false, quotaBytes, ReplicaConfig.FullStore.REFUSE,
+        cluster.history = new ReplicaConfig.StoreLimits(600_000, 0, true, quotaBytes, ReplicaConfig.FullStore.REFUSE,
                 ReplicaConfig.ValueSettings.of(indexBytesMax, 0));
         cluster.bootstrap(3);
         cluster.tick(ELECTION_TICKS);

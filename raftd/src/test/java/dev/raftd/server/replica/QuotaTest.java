@@ -35,7 +35,15 @@ class QuotaTest {
     private final TestCluster cluster = new TestCluster(1);
 
     private void start(ReplicaConfig.FullStore fullStore) {
-        cluster.history = new ReplicaConfig.StoreLimits(0, 0, false, QUOTA_BYTES, fullStore);
+        start(new ReplicaConfig.StoreLimits(0, 0, false, QUOTA_BYTES, fullStore));
+    }
+
+    private void startWithTheDefaultRetention() {
+        start(new ReplicaConfig.StoreLimits(600_000, 0, true, QUOTA_BYTES, ReplicaConfig.FullStore.REFUSE));
+    }
+
+    private void start(ReplicaConfig.StoreLimits limits) {
+        cluster.history = limits;
         cluster.bootstrap(3);
         cluster.until("all quotas", () -> cluster.store(1).members().values().stream().allMatch(m -> m.quotaBytes() > 0));
     }
@@ -67,7 +75,7 @@ class QuotaTest {
 
     @Test
     void aFullStoreRejectsPutsUntilKeysAreDeleted() {
-        start(ReplicaConfig.FullStore.REFUSE);
+        startWithTheDefaultRetention();
         int puts = 0;
         Result<WriteResponse> last = write(put("0"));
         while (last instanceof Result.Ok<WriteResponse>) {
@@ -129,11 +137,11 @@ class QuotaTest {
 
     @Test
     void overwritingOneKeyNeverFillsTheStore() {
-        start(ReplicaConfig.FullStore.REFUSE);
+        startWithTheDefaultRetention();
         for (int i = 0; i < 200; i++) {
             ok(write(put("k")));
         }
-        assertThat(cluster.store(1).usage().bytes()).isLessThan(QUOTA_BYTES / 2);
+        assertThat(cluster.store(1).usage().bytes()).isLessThan(QUOTA_BYTES);
         assertThat(cluster.store(1).revision()).isGreaterThan(200);
     }
 

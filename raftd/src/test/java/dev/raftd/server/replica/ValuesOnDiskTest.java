@@ -305,8 +305,8 @@ class ValuesOnDiskTest {
     }
 
     @Test
-    void aFullIndexIsCompactedEvenIfTheQuotaRaisesAnAlarm() {
-        cluster.history = new ReplicaConfig.StoreLimits(0, 0, false, 8L << 30, ReplicaConfig.FullStore.ALARM,
+    void theDefaultHistoryLeavesAFullIndexEvenIfTheQuotaRaisesAnAlarm() {
+        cluster.history = new ReplicaConfig.StoreLimits(600_000, 0, true, 8L << 30, ReplicaConfig.FullStore.ALARM,
                 ReplicaConfig.ValueSettings.of(10_000, 0));
         cluster.bootstrap(1);
         for (int i = 0; i < 300; i++) {

@@ -165,11 +165,11 @@ final class ArchiveReaderTest {
     @Test
     void restoresARevisionATimeOrTheEnd() throws IOException {
         writeNineRevisions();
-        Map.of("--to-revision 4", 4, "--to-time 1970-01-01T01:00:08.5+01:00", 8, "--bump-revision 1000000", 9)
+        Map.of("--to-revision 4", 4, "--to-time 1970-01-01T01:00:08.5+01:00", 8, "--bump-revision 1000000000", 9)
                 .forEach((option, revision) -> {
                     assertThat(run("restore @archive --id 1 --data-dir @new/" + revision + " " + option)).as(output).isZero();
                     assertThat(output).contains("restored: revision " + revision + ",",
-                            "revision 100000" + revision + " (advanced by 1000000), " + (revision - 1) + " keys");
+                            "revision 100000000" + revision + " (advanced by 1000000000), " + (revision - 1) + " keys");
                 });
     }
 

@@ -70,7 +70,7 @@ class DataDirTest {
     @Test
     void aNewerFormatIsRefused() {
         StorageNode.open(disk, CONFIG).close();
-        String text = "raftd data directory, format 8\nnode 1\nwhatever comes\n";
+        String text = "raftd data directory, format 9\nnode 1\nwhatever comes\n";
         byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
         String checksum = String.format("checksum %08x\n", PositionChecksum.plain(ByteBuffer.wrap(bytes), 0, bytes.length));
         disk.replace("identity", (text + checksum).getBytes(StandardCharsets.US_ASCII));
