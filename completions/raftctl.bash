@@ -6334,7 +6334,7 @@ function _picocli_raftctl_snapshot_save() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--force' '--insecure-skip-tls-verify' '-h' '--help'"
+  local flag_opts="'--force' '--serializable' '--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values

@@ -42,7 +42,8 @@ final class SpaceTroubleTest {
                 .restricted(_ -> mayRead, _ -> mayRead);
         List<PrefixSpace> prefixes = List.of(new PrefixSpace(EVENTS, 50_000, (usedMib * 3 / 4 - oldMib) * MIB, oldMib * MIB, 1_229 * MIB));
         SpaceTrend trend = new SpaceTrend(Capacity.of(new LimitUse(usedMib * MIB, quotaMib * MIB), new LimitUse(0, 0), new LimitUse(0, 0)),
-                full, 77, oldMib * MIB, new SpaceTrend.Forecast(Capacity.QUOTA, Math.min(roomMib, quotaMib - usedMib) * MIB, fullInMillis), prefixes,
+                full, 77, oldMib * MIB, new SpaceTrend.Forecast(Capacity.QUOTA, Math.min(roomMib, quotaMib - usedMib) * MIB, fullInMillis),
+                prefixes,
                 new SpaceTrend.Growth(3_500_000, 1_300 * MIB, prefixes), expiries);
         return new Workload(clients, clients, 0, 0, trend.restricted(_ -> mayRead));
     }

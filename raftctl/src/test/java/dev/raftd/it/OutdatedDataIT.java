@@ -66,7 +66,8 @@ final class OutdatedDataIT {
 
     private Stream<String> watch(Member member) throws IOException, InterruptedException {
         HttpResponse<Stream<String>> response = http.send(
-                HttpRequest.newBuilder(URI.create(member.clientUrl + Paths.WATCH + "?key=kept")).build(), HttpResponse.BodyHandlers.ofLines());
+                HttpRequest.newBuilder(URI.create(member.clientUrl + Paths.WATCH + "?key=kept")).build(),
+                HttpResponse.BodyHandlers.ofLines());
         assertThat(response.statusCode()).isEqualTo(200);
         return response.body();
     }
@@ -92,6 +93,7 @@ final class OutdatedDataIT {
 
         assertServesOnlySerializableReads(member);
         assertThat(member.put("new", "refused", "new").body()).contains("rolled_back", "raftctl backup clear-alarm");
+        assertThat(member.post(Paths.TXN, "{\"then\":[{\"get\":\"kept\"}]}").body()).contains("rolled_back");
         member.stop();
         machines.shell("mv archive unmounted");
         member.start();
@@ -155,6 +157,25 @@ final class OutdatedDataIT {
         machines.await("the archive", () -> first.status().backup().revision() > 1 || second.status().backup().revision() > 1);
 
         machines.awaitKey(machines.start(3, urls, backupTo), "kept");
+    }
+
+    @Test
+    void aMemberRestoresAFileAfterTheOthersHaveStarted() throws Exception {
+        Member old = machines.start(1, machines.data(4), production);
+        machines.write(old, "kept");
+        machines.shell("raftctl snapshot save file.snap -e " + old.clientUrl);
+        old.kill();
+        String restore = "raftd restore file.snap --backup-to archive --name m%1$d --data-dir 'data %1$d' --initial-cluster m1="
+                + urls.get(0) + ",m2=" + urls.get(1) + ",m3=" + urls.get(2);
+        machines.shell(restore.formatted(1) + "; " + restore.formatted(2));
+        Member first = machines.start(1, urls, backupTo);
+        Member second = machines.start(2, urls, backupTo);
+        machines.write(first, "new");
+        machines.await("the archive", () -> Math.max(first.status().backup().revision(), second.status().backup().revision()) > STEP + 2);
+
+        machines.shell(restore.formatted(3));
+
+        machines.awaitKey(machines.start(3, urls, backupTo), "new");
     }
 
     @Test

@@ -203,7 +203,8 @@ final class ReleaseArchivesIT extends ArchivedMembers {
         }
         start(1, data.resolve("stopped"), 23_810, 23_811);
         Member copy = members.getLast();
-        awaitHealthy(copy);
+        copy.awaitStartOrExit();
+        RealCluster.await("the stop", () -> copy.get("/readyz").body().contains("has stopped following"), copy::output);
         assertThat(hash(copy)).isEqualTo(3_380_305_620L);
         assertThat(copy.status().follow().problem()).startsWith("the source is at revision 2");
         assertThat(copy.status().follow().verification().verdict()).isEqualTo("equal");
@@ -302,6 +303,29 @@ final class ReleaseArchivesIT extends ArchivedMembers {
 
         start(1, data.resolve("m1"), 23_950, 23_951, "--index-limit", "1MiB");
         assertFreeTombstones(members.getLast());
+    }
+
+    @Test
+    void anOpenRollbackIsKeptByTheDirectoryAndPassedByARestore() throws Exception {
+        Path data = unpack("level-9");
+        run("raftd", "backup", "verify", data.resolve("archive").toString());
+        assertKeysAndAlarm(createCluster("restore", data.resolve("backup.snap").toString()), "old", "cleared");
+
+        start(1, data.resolve("open"), 23_960, 23_961);
+        Member member = members.getLast();
+        member.awaitStartOrExit();
+        RealCluster.await("the refusal", () -> member.get("/v1/kv/old").body().contains("rolled_back"), member::output);
+        run("raftctl", "-e", member.clientUrl, "backup", "clear-alarm");
+        assertThat(read(member).get("revision").asLong()).isEqualTo(1_000_000_004L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"accepted, 1000000004, no alarm", "restored, 1000000003, cleared"})
+    void aRollbackStaysAcceptedOrPassed(String directory, long revision, String alarm) throws Exception {
+        start(1, unpack("level-9").resolve(directory), 23_960, 23_961);
+
+        assertThat(read(members.getLast()).get("revision").asLong()).isEqualTo(revision);
+        assertKeysAndAlarm(members.getLast(), "old", alarm);
     }
 
     private static void assertFreeTombstones(Member member) throws IOException, InterruptedException {

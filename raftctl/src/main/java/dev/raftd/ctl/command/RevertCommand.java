@@ -176,16 +176,26 @@ final class RevertCommand implements Callable<Integer> {
                 compacted = e;
             }
             try (RevertPlan plan = new RevertPlan()) {
-                if (kept.exists()) {
-                    planner.resume(keys, kept, plan);
-                    return run(plan, kept, revision, "plan", progress);
-                }
                 try (KeyCursor past = new ArchiveClient(cluster, progress::update).keys(keys, revision)) {
                     planner.compare(keys, past, plan);
-                } catch (RequestException e) {
-                    throw Moment.withoutArchive(e, compacted);
                 }
                 return run(plan, kept, revision, "archive", progress);
+            } catch (RequestException e) {
+                if (hasPreviewed || e.kind() == RequestException.RequestFailure.INTERRUPTED) {
+                    throw e;
+                }
+                if (!kept.exists()) {
+                    throw Moment.withoutArchive(e, compacted);
+                }
+            }
+            try (RevertPlan plan = new RevertPlan()) {
+                planner.resume(keys, kept, plan);
+                if (!invocation.isJson()) {
+                    progress.close();
+                    invocation.session().err().message("revision " + revision + " is compacted, so this finishes the earlier revert; "
+                            + "keys that have changed only since its preview stay as they are");
+                }
+                return run(plan, kept, revision, "plan", progress);
             }
         } catch (IOException e) {
             throw FileDownload.ioError("cannot use a temporary file in " + System.getProperty("java.io.tmpdir"), e);
@@ -208,7 +218,7 @@ final class RevertCommand implements Callable<Integer> {
             hasStartedWriting = true;
             write(plan, writer, progress);
         }
-        if (!dryRun && writer.left() == 0) {
+        if (!dryRun && writer.left() == 0 && (plan.count(Effect.SKIP) == 0 || isStillKnown(revision, source))) {
             kept.delete();
         }
         PlannedCounts planned = new PlannedCounts(plan.count(Effect.CREATE), plan.count(Effect.CHANGE), plan.count(Effect.DELETE),
@@ -226,6 +236,15 @@ final class RevertCommand implements Callable<Integer> {
                             : "the plan stays in " + kept.file() + "; to revert the keys that were left") + ", run: " + remaining);
         }
         return writer.left() == 0 ? ExitCode.OK : ExitCode.COMPARE_FAILED;
+    }
+
+    /// Whether a later revert with `--detach-ended-leases` can do without the plan.
+    private boolean isStillKnown(long revision, String source) throws CommandException {
+        try (KeyCursor past = KeyCursor.of(invocation.cluster(), KeySelection.of(Bytes.utf8(prefix)).at(revision))) {
+            return source.equals("archive") || past.next() != null;
+        } catch (RequestException e) {
+            return false;
+        }
     }
 
     private static void keep(RevertPlan plan, KeptPlan kept) throws CommandException {

@@ -90,10 +90,11 @@ public final class ArchiveEndpoint {
 
     private void clearAlarm(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
-        Runnable clear = () -> gate.maintenance().clearRollbackAlarm(exchange.caller(),
-                exchange.reply(ApiJson.strict().writerFor(ClearedAlarm.class)));
+        Reply<ClearedAlarm> reply = exchange.reply(ApiJson.strict().writerFor(ClearedAlarm.class));
+        Runnable clear = () -> gate.maintenance().clearRollbackAlarm(exchange.caller(), reply);
         if (gate.maintenance().clearingRaisesLevel()) {
-            LeaderProxy.atLeaderWithRetry(gate, request, exchange, clear);
+            gate.maintenance().ifLeaderAcceptsRollbacks(exchange.caller(), reply,
+                    () -> LeaderProxy.atLeaderWithRetry(gate, request, exchange, clear));
         } else {
             clear.run();
         }

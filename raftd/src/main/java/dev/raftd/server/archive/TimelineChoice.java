@@ -57,6 +57,10 @@ final class TimelineChoice {
 
     /// Call it regularly, also on a follower.
     void noteLeader() {
+        // another leader may since have stored those losses, and an operator may have accepted them
+        if (watch != null && watch.term != source.leadingTerm()) {
+            uncommittedLosses = List.of();
+        }
         if (firstLedTerm == 0) {
             firstLedTerm = source.ledTerm();
         }

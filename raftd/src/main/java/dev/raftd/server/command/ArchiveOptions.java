@@ -1,16 +1,21 @@
 package dev.raftd.server.command;
 
+import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.archive.ArchiveTarget;
 import dev.raftd.server.archive.BackgroundProbe;
+import dev.raftd.server.archive.TimelineSites;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.SeenRevision;
 import dev.raftd.server.recovery.TargetDirectory;
+import dev.raftd.server.restore.ArchiveRestore;
 import dev.raftd.server.settings.ArchiveAccess;
 import dev.raftd.server.settings.Dialect;
 import dev.raftd.server.settings.Setting;
 import dev.raftd.server.storage.RealDisk;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import picocli.CommandLine.Command;
@@ -51,8 +56,13 @@ final class ArchiveOptions {
             return target;
         }
         try (ArchiveTarget files = open("--backup-to", location)) {
-            return target.knowing(SeenRevision.inArchive(BackgroundProbe.once(files), target.founders().peerUrls()));
-        } catch (UsageException e) {
+            ArchiveFinding found = BackgroundProbe.once(files);
+            List<TimelineSites.Site> sites = found.sites().sites();
+            // the members that were restored before this one have passed the same check
+            return !sites.isEmpty() && ArchiveRestore.awaitsFounder(files, sites.getLast().timeline(), target)
+                    ? target
+                    : target.knowing(SeenRevision.inArchive(found, target.founders().peerUrls()));
+        } catch (UsageException | IOException e) {
             return target;
         }
     }

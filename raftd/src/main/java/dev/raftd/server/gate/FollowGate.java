@@ -6,6 +6,7 @@ import dev.raftd.api.RevisionResponse;
 import dev.raftd.server.follow.CopyDriver;
 import dev.raftd.server.kv.CommandText;
 import dev.raftd.server.kv.FollowCommand;
+import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
@@ -41,7 +42,7 @@ public final class FollowGate {
 
     /// Runs the task unless the leader is known to run a release that would not understand a request about a switch.
     public void ifSupported(Caller caller, Reply<?> reply, Runnable task) {
-        guard.runUnless(requests -> requests.isCopy() ? requests.switchUnsupportedReason() : null, caller,
+        guard.runUnless(requests -> requests.isCopy() ? requests.unsupportedReason(FormatLevel.SWITCH) : null, caller,
                 Action.Administration.SWITCH_COPY, reply, task);
     }
 

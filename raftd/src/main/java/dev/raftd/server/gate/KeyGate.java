@@ -160,8 +160,8 @@ public final class KeyGate {
     /// @param requestId a write repeated with the same id takes effect once; null if the caller does not repeat it
     /// @param loop      opens a large result
     public void write(Caller caller, Write write, @Nullable RequestId requestId, ResponseLoop loop, Reply<Answer> unmetered) {
-        if (guard.isCopy() && write.isReadOnly()) {
-            // the log of a copy does not make a read linearizable
+        if (write.isReadOnly() && (guard.isCopy() || guard.withholdsData() != null)) {
+            // the log of a copy, or of an outdated store, does not make a read linearizable
             read(caller, write, false, loop, unmetered);
             return;
         }

@@ -4,9 +4,9 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Limit;
 import dev.raftd.api.LimitsResponse;
 import dev.raftd.server.kv.CommandText;
+import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.LimitCommand;
 import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.replica.Requests;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 
@@ -30,7 +30,8 @@ public final class LimitGate {
 
     /// Runs the task unless the leader is known to run a release without limits, which would not understand a forwarded request.
     public void ifSupported(Caller caller, Reply<?> reply, Runnable task) {
-        guard.runUnless(Requests::limitsUnsupportedReason, caller, Action.Administration.CHANGE_LIMITS, reply, task);
+        guard.runUnless(requests -> requests.unsupportedReason(FormatLevel.LIMITS), caller, Action.Administration.CHANGE_LIMITS, reply,
+                task);
     }
 
     /// Only the leader can set the first limit, because that raises the format level.

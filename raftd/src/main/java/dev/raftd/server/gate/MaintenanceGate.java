@@ -81,13 +81,23 @@ public final class MaintenanceGate {
         }
     }
 
+    /// Runs the task unless the leader's release cannot raise that level.
+    public void ifLeaderAcceptsRollbacks(Caller caller, Reply<?> reply, Runnable task) {
+        guard.runUnless(requests -> requests.unsupportedReason(FormatLevel.ROLLBACKS), caller, Action.Administration.SET_ALARM, reply,
+                task);
+    }
+
     /// Proposes nothing without an alarm, because the command needs a format level that the cluster may not have.
     public void clearRollbackAlarm(Caller caller, Reply<ClearedAlarm> reply) {
         Command command = new TimelineCommand.ClearLosses();
         guard.administer(caller, Action.Administration.SET_ALARM, CommandText.of(command), reply,
                 (requests, audited) -> requests.read(false, audited.after((StoreView view) -> {
                     ClearedAlarm cleared = rollbackAlarm(view);
-                    if (cleared.timelines().isEmpty()) {
+                    Failure outdated = requests.outdatedReason();
+                    if (cleared.timelines().isEmpty() && outdated != null && outdated.code() == ErrorCode.ROLLED_BACK) {
+                        audited.failed(Failure.notApplied(ErrorCode.ROLLED_BACK, "the leader cannot record the rollback, so it cannot be "
+                                + "accepted yet; first remove the problem of the backup that 'raftctl why' shows"));
+                    } else if (cleared.timelines().isEmpty()) {
                         audited.ok(cleared);
                     } else {
                         guard.write(caller, command, null, AuthGate.applied(audited, _ -> cleared));

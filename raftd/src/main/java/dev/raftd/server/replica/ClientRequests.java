@@ -134,7 +134,8 @@ final class ClientRequests implements Requests {
             return;
         }
         // from that level on the store decides, so that a member that lags refuses nothing after the alarm has ended
-        if (processor.view().store().level() < FormatLevel.ROLLBACKS && command.changesData() && refusedAfterRollback(reply)) {
+        boolean storeDecides = processor.view().store().level() >= FormatLevel.ROLLBACKS && !processor.upkeep.hasUnstoredLoss();
+        if (!storeDecides && command.changesData() && refusedAfterRollback(reply)) {
             return;
         }
         StoreRefusal full = addsData(command) ? fullStore(processor.view().store(), requestId != null) : null;
@@ -415,13 +416,8 @@ final class ClientRequests implements Requests {
     }
 
     @Override
-    public @Nullable Failure limitsUnsupportedReason() {
-        return processor.levels().unsupportedByLeader(FormatLevel.LIMITS, processor.view().store(), leader());
-    }
-
-    @Override
-    public @Nullable Failure switchUnsupportedReason() {
-        return processor.levels().unsupportedByLeader(FormatLevel.SWITCH, processor.view().store(), leader());
+    public @Nullable Failure unsupportedReason(int level) {
+        return processor.levels().unsupportedByLeader(level, processor.view().store(), leader());
     }
 
     @Override

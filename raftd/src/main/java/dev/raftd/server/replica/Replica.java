@@ -422,6 +422,11 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
             LockSupport.unpark(loop);
             return true;
         }
+        // the followers do not know of that rollback, so the leader must not serve their clients
+        if ((message.type() == MessageType.MSG_PROP || message.type() == MessageType.MSG_READ_INDEX)
+                && processor.upkeep.hasUnstoredLoss()) {
+            return true;
+        }
         return peerCalls.received(message) || inbox.received(message, processor.view(), processor.tick(), node);
     }
 

@@ -70,12 +70,8 @@ public interface Requests {
     /// The last published limits on clients and prefixes. Returns the same list until one of them changes.
     List<Limit> limits();
 
-    /// Null unless the leader is known to run without support for limits.
-    @Nullable
-    Failure limitsUnsupportedReason();
-
-    /// Null unless the leader is known to run without support for a switch.
-    default @Nullable Failure switchUnsupportedReason() {
+    /// Null unless the leader is known to run without support for a format level.
+    default @Nullable Failure unsupportedReason(int level) {
         return null;
     }
 

@@ -123,6 +123,11 @@ final class StoreUpkeep {
         unstoredLosses = losses;
     }
 
+    /// Whether only this leader knows of a rollback, because it cannot continue the archive. Any thread.
+    boolean hasUnstoredLoss() {
+        return processor.view().store().lacks(unstoredLosses) != null;
+    }
+
     /// Call it before reads of a new state are answered.
     void reportOutdated(StoreState store) {
         if (store.appliedIndex() < startCommit) {

@@ -47,9 +47,7 @@ public final class ArchiveRestore {
     /// cluster, so it reads the archive as they found it. Returns null if this is another restore.
     private @Nullable List<String> joinRunning(ArchiveReader archive) throws RecoveryException {
         ArchivedTimeline last = archive.tree().timelines().getLast();
-        boolean lacksAFounder = last.cause() == BranchCause.RESTORE
-                && ArchiveFiles.call(() -> last.memberNames(archive.target())).size() < target.founders().all().size();
-        if (!lacksAFounder || !ArchiveFiles.call(() -> isBeingWritten(last.filesIn(archive.target())))) {
+        if (last.cause() != BranchCause.RESTORE || !ArchiveFiles.call(() -> awaitsFounder(archive.target(), last, target))) {
             return null;
         }
         try {
@@ -60,6 +58,11 @@ public final class ArchiveRestore {
             }
             throw e;
         }
+    }
+
+    /// Whether a running cluster with fewer members than the target's founders writes the timeline. Can take a few seconds.
+    public static boolean awaitsFounder(ArchiveTarget archive, ArchivedTimeline timeline, TargetDirectory target) throws IOException {
+        return timeline.memberNames(archive).size() < target.founders().all().size() && isBeingWritten(timeline.filesIn(archive));
     }
 
     private static boolean isBeingWritten(ArchiveTarget timeline) throws IOException {

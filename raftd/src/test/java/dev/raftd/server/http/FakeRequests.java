@@ -279,11 +279,6 @@ public final class FakeRequests implements Requests, Inspection {
     }
 
     @Override
-    public @Nullable Failure limitsUnsupportedReason() {
-        return null;
-    }
-
-    @Override
     public synchronized AuthState auth() {
         return store.publish().auth();
     }

@@ -156,8 +156,8 @@ final class LevelNegotiationTest {
         assertLimitRefused("member 3 supports only level 3");
         TestCluster.ok(cluster.<TransferResponse>ask(reply -> cluster.replica(cluster.leader()).requests().transfer(3, reply)));
         cluster.tick(ELECTION_TICKS);
-        assertThat(cluster.replica(1).requests().limitsUnsupportedReason().detail()).endsWith("member 3 supports only level 3");
-        assertThat(cluster.replica(1).requests().switchUnsupportedReason().detail()).contains("a switch needs format level 7");
+        assertThat(cluster.replica(1).requests().unsupportedReason(FormatLevel.LIMITS).detail()).endsWith("member 3 supports only level 3");
+        assertThat(cluster.replica(1).requests().unsupportedReason(FormatLevel.SWITCH).detail()).contains("a switch needs format level 7");
 
         restart(3, ReplicaConfig.Features.DEFAULT);
         assertThat(cluster.store(1).level()).isEqualTo(FormatLevel.AUTOMATIC_MAX);

@@ -60,7 +60,8 @@ final class LossClaimsTest {
     void aLeaseSinceTheLastMeetingCountsAlsoAfterARestart() {
         claims.met(witness);
         var _ = restarted();
-        TestCluster.ok(cluster.<CommandResult>ask(reply -> cluster.replica(leader).requests().write(new Command.GrantLease(7, 60), null, reply)));
+        TestCluster.ok(
+                cluster.<CommandResult>ask(reply -> cluster.replica(leader).requests().write(new Command.GrantLease(7, 60), null, reply)));
         cluster.converge();
 
         assertThat(restarted().mustStop(witness, LossClaims.Claim.LATER_START)).isFalse();
