@@ -324,6 +324,8 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
             // the alarm's steps depend on the members, which are known now
             comparison.keepVerdict();
         }
+        // a start from a snapshot may have applied no entry, and clients can arrive before the first tick
+        processor.upkeep.reportOutdated(now.store());
         recovered.complete(null);
         boolean isOnlyVoter = now.isVoter(self) && now.conf().voters().size() == 1 && now.conf().votersOutgoing().isEmpty();
         if (isOnlyVoter) {
