@@ -21,6 +21,7 @@ import dev.raftd.server.archive.Takeover;
 import dev.raftd.server.archive.TimelineTree;
 import dev.raftd.server.kv.Ancestry.StorePoint;
 import dev.raftd.server.kv.Ancestry.Tenure;
+import dev.raftd.server.kv.Ancestry;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.memory.SpareStore;
@@ -123,7 +124,7 @@ final class BackupRules {
         Moment end = restore(reader, timeline, new RestoreTarget.AtRevision(timeline.ranges().getLast().to().revision()));
         listed.add(end);
         for (ListedTimeline other : report.timelines()) {
-            for (RestoreTarget target : other.ranges().stream().flatMap(this::someMoments).toList()) {
+            for (RestoreTarget target : someMoments(other)) {
                 try {
                     Moment found = restore(reader, timeline, target);
                     check(end.keys.containsAll(found.keys) || (other.equals(timeline) && found.keys.containsAll(end.keys)), "EXACT_RESTORE",
@@ -142,11 +143,27 @@ final class BackupRules {
         return e.code() == RecoveryFault.NOT_IN_ARCHIVE || e.code() == RecoveryFault.GAP;
     }
 
-    private Stream<RestoreTarget> someMoments(ListedRange range) {
-        long from = Instant.parse(range.from().time()).toEpochMilli();
-        long to = Instant.parse(range.to().time()).toEpochMilli();
-        return Stream.of(new RestoreTarget.AtRevision(world.random.between(range.from().revision(), range.to().revision())),
-                new RestoreTarget.AtTime(world.random.between(from, to)));
+    private List<RestoreTarget> someMoments(ListedTimeline timeline) throws RecoveryException {
+        List<RestoreTarget> moments = new ArrayList<>();
+        for (ListedRange range : timeline.ranges()) {
+            long from = Instant.parse(range.from().time()).toEpochMilli();
+            long to = Instant.parse(range.to().time()).toEpochMilli();
+            moments.add(new RestoreTarget.AtRevision(someRevision(timeline, range.from().revision(), range.to().revision())));
+            moments.add(new RestoreTarget.AtTime(world.random.between(from, to)));
+        }
+        return moments;
+    }
+
+    /// No store has had the revisions that an accepted rollback skips. The keys show which ones exist.
+    private long someRevision(ListedTimeline timeline, long first, long last) throws RecoveryException {
+        if (last - first < Ancestry.REVISION_STEP) {
+            return world.random.between(first, last);
+        }
+        try (ArchiveReplay replay = open(timeline.id()).replayTo(new RestoreTarget.AtRevision(last));
+                StoreView view = replay.store().view()) {
+            Stream<Long> written = view.range(Bytes.EMPTY, null, Integer.MAX_VALUE).stream().map(KeyValue::modRevision);
+            return world.random.pick(Stream.concat(Stream.of(first), written.filter(revision -> revision > first)).toList());
+        }
     }
 
     private Moment restore(ArchiveReader reader, ListedTimeline timeline, RestoreTarget target) throws RecoveryException {

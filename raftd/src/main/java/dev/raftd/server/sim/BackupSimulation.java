@@ -11,7 +11,7 @@ import dev.raftd.server.archive.ArchiveOwner;
 import dev.raftd.server.kv.Ancestry;
 import dev.raftd.server.kv.Ancestry.Tenure;
 import dev.raftd.server.kv.FormatLevel;
-import dev.raftd.server.kv.KeyWrite;
+import dev.raftd.server.kv.TimelineCommand;
 import dev.raftd.server.recovery.ArchiveComparison.Newer;
 import dev.raftd.server.recovery.Founders;
 import dev.raftd.server.recovery.Founders.Founder;
@@ -22,6 +22,7 @@ import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.restore.ArchiveReader;
 import dev.raftd.server.restore.ArchiveRestore;
 import dev.raftd.server.restore.RestoreTarget;
+import dev.raftd.server.restore.RestoredMoment;
 import dev.raftd.server.storage.DataDir;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,7 +33,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Simulates a cluster with `--backup-to` and `--self-repair` through disasters, on a target that fails in all its ways.
 ///
@@ -43,6 +47,9 @@ import java.util.stream.Stream;
 /// | `KEPT` | only the cluster's own past is deleted, and only after the retention period |
 /// | `NO_FOUNDING` | no member founds a cluster beside an archive, unless an operator asks for it |
 /// | `ALARM` | a rollback, and nothing else, raises the alarm, which survives restarts and elections |
+/// | `REFUSES` | a member that knows of an unaccepted rollback acknowledges no write, and answers no linearizable read |
+/// | `SERVES` | an archive that cannot be read never stops a cluster that has its data |
+/// | `NEW_REVISIONS` | after an accepted rollback or a restore, the revision and the compaction pass all that clients have seen |
 /// | `BACKUP_RESUMES` | once the faults end, the backup works again without a command |
 /// | `NOT_OK` | while the target lacks the cluster's timeline or a part of it, `why --check` does not print OK |
 /// | `ADVICE` | a survivor is preferred to the archive only if it has all archived writes |
@@ -51,6 +58,7 @@ import java.util.stream.Stream;
 public final class BackupSimulation {
     private static final int EPISODES = 3;
     private static final long RECOVERY_NANOS = 150 * SECOND;
+    private static final Pattern LAST_TIMELINE = Pattern.compile("--timeline (\\p{XDigit}+) for the last one");
 
     /// The volumes of all machines at one moment.
     private record VolumeCopies(long clusterId, List<SimDisk> disks, Ancestry ancestry, Map<Long, Long> reachedMillis) {}
@@ -58,6 +66,7 @@ public final class BackupSimulation {
     private final RepairWorld world;
     private final SimBackup backup;
     private final BackupRules rules;
+    private final BackupClients clients;
     private final SeededRandom random;
     private final List<VolumeCopies> copies = new ArrayList<>();
     /// The keys up to the newest revision that a leader has reported as restorable.
@@ -68,7 +77,6 @@ public final class BackupSimulation {
     private boolean isAccepted;
     /// The last timeline that a leader has reported as restorable.
     private long writtenTimeline;
-    private long writes;
     /// Whether the machines stand in for a second cluster, to which the promises of the first do not apply.
     private boolean isStaging;
 
@@ -77,6 +85,7 @@ public final class BackupSimulation {
         backup = new SimBackup(world);
         world.backup = backup;
         rules = new BackupRules(world, backup);
+        clients = new BackupClients(world);
         random = world.random.fork("episodes");
     }
 
@@ -92,18 +101,19 @@ public final class BackupSimulation {
     private void play() {
         // like a cluster with members of release 0.3.0, until its first disaster is over
         world.levelMax = random.percent(25) ? FormatLevel.LIMITS : FormatLevel.NEWEST;
-        write();
+        clients.run();
         awaitBackup();
         copyVolumes();
         for (int i = 0; i < EPISODES; i++) {
             disturb();
-            switch (random.below(9)) {
+            switch (random.below(10)) {
                 case 0 -> loseOneVolume();
                 case 1 -> loseTwoVolumes();
                 case 2 -> restore();
                 case 3 -> unmount();
                 case 4 -> returnToSibling();
                 case 5 -> rollBackArchive();
+                case 6 -> restartWithoutArchive();
                 default -> rollBack(random.pick(copies));
             }
             pass(random.between(0, 20 * SECOND));
@@ -175,7 +185,7 @@ public final class BackupSimulation {
         attach(production);
         endFaults();
         await("ONE_WRITER", () -> leaders().anyMatch(leader -> leader.backup().archiver().status().timeline() != null));
-        recover();
+        settle();
         check(leaders().allMatch(leader -> leader.backup().source().ancestry().losses().equals(production.ancestry.losses())), "ALARM",
                 "the writes of a second cluster count as a rollback");
     }
@@ -206,6 +216,18 @@ public final class BackupSimulation {
         random.pick(world.machines).replaceVolume(new SimDisk());
         disturb();
         recover();
+    }
+
+    private void restartWithoutArchive() {
+        recover();
+        backup.fault = SimTarget.TargetFault.DOWN;
+        world.machines.forEach(RepairMachine::restart);
+        pass(random.between(0, 20 * SECOND));
+        long writes = clients.acknowledgedWrites;
+        long reads = clients.servedReads;
+        await("SERVES", () -> world.isWhole() && clients.acknowledgedWrites > writes && clients.servedReads > reads
+                && world.running().stream().allMatch(member -> member.replica.requests().outdatedReason() == null));
+        world.coverage.hit("served without the archive");
     }
 
     /// An empty directory takes the place of the archive for a while. The operator may accept it, and later the archive again.
@@ -306,11 +328,32 @@ public final class BackupSimulation {
 
     private void restore() {
         Set<Bytes> expected = promised;
+        if (random.percent(50)) {
+            startEmptyWithoutRepair();
+        }
         loseAllVolumes();
+        long seenRevision = clients.seenRevision;
         restoreArchive();
         disturb();
-        recover();
+        settle();
+        world.running().forEach(member -> BackupClients.requireBeyond(seenRevision, member));
+        check(!isRolledBack(), "ALARM", "a restored cluster refuses requests");
         check(promised.containsAll(expected), "TRUE_STATUS", "the restored cluster lacks writes that were reported as restorable");
+    }
+
+    private void startEmptyWithoutRepair() {
+        endHistory(0);
+        for (RepairMachine machine : world.machines) {
+            machine.replaceVolume(new SimDisk());
+            machine.repairsItself = false;
+            machine.lastExit = null;
+        }
+        endFaults();
+        await("NO_FOUNDING",
+                () -> world.machines.stream()
+                        .allMatch(machine -> machine.lastExit != null && machine.lastExit.code().equals("data_missing")));
+        world.machines.forEach(machine -> machine.repairsItself = true);
+        world.coverage.hit("empty volume beside its archive");
     }
 
     private void restoreArchive() {
@@ -324,9 +367,11 @@ public final class BackupSimulation {
             RestoreTarget moment = report.faults().isEmpty()
                     ? new RestoreTarget.AtEnd()
                     : new RestoreTarget.AtRevision(report.ranges().getLast().to().revision());
+            String timeline = timelineIfAsked(target, moment);
             for (int i = 0; i < founders.size(); i++) {
                 RepairMachine machine = world.machines.get(i);
-                ArchiveRestore.run(ArchiveReader.open(target, BackupRules.SCRATCH, _ -> {}), moment, new TargetDirectory("", machine::disk,
+                ArchiveReader archive = ArchiveReader.open(target, timeline, BackupRules.SCRATCH, _ -> {});
+                ArchiveRestore.run(archive, moment, new TargetDirectory("", machine::disk,
                         new Founders(founders.get(i), founders, hash -> hash), TargetDirectory.RevisionBump.DEFAULT, ""), true, _ -> {});
                 if (i == 0) {
                     world.beginHistory(Objects.requireNonNull(DataDir.identityOf(machine.disk())).clusterId());
@@ -344,6 +389,21 @@ public final class BackupSimulation {
         }
     }
 
+    /// Null unless the restore asks for `--timeline`. The operator then chooses the last one, which has the promised writes.
+    private @Nullable String timelineIfAsked(SimTarget target, RestoreTarget moment) throws RecoveryException {
+        List<String> urls = world.machines.stream().map(machine -> machine.url).toList();
+        try (RestoredMoment _ = RestoredMoment.of(ArchiveReader.open(target, BackupRules.SCRATCH, _ -> {}), moment, urls)) {
+            return null;
+        } catch (RecoveryException e) {
+            Matcher advice = LAST_TIMELINE.matcher(String.valueOf(e.getMessage()));
+            if (!mayHaveAlarm || !advice.find()) {
+                throw e;
+            }
+            world.coverage.hit("restore asks for the timeline");
+            return advice.group(1);
+        }
+    }
+
     /// The copies may also be from a history that an earlier disaster has ended.
     private void attach(VolumeCopies copy) {
         endHistory(copy.clusterId);
@@ -358,19 +418,22 @@ public final class BackupSimulation {
         long superseding = writtenTimeline;
         attach(copy);
         disturb();
-        recover();
+        settle();
         world.machines.forEach(RepairMachine::restart);
-        recover();
+        settle();
         Tenure last = copy.ancestry.tenures().isEmpty() ? null : copy.ancestry.tenures().getLast();
         if (last != null && !last.isInherited() && rules.hasOtherWrites(last.timeline(), promised)) {
-            check(world.running().stream().noneMatch(member -> member.backup().archiver().status().lost().isEmpty()), "ALARM",
-                    "the cluster has lost archived writes, but has no alarm");
+            check(world.running().stream().noneMatch(member -> member.backup().archiver().status().lost().isEmpty()
+                    || BackupClients.openLosses(member).isEmpty()), "ALARM", "the cluster has lost archived writes, but has no alarm");
             world.coverage.hit("alarm after a rollback");
         }
         if (last != null && !last.isInherited() && rules.hasOtherWrites(superseding, promised)) {
             check(leaders().allMatch(
-                    leader -> leader.backup().source().ancestry().losses().stream().anyMatch(loss -> loss.timeline() == superseding)),
+                    leader -> BackupClients.openLosses(leader).stream().anyMatch(loss -> loss.timeline() == superseding)),
                     "ALARM", "no alarm names the timeline that was written last");
+        }
+        if (random.percent(50)) {
+            recover();
         }
     }
 
@@ -436,7 +499,35 @@ public final class BackupSimulation {
         world.machines.forEach(RepairMachine::start);
     }
 
+    /// Ends the faults, and accepts a rollback, so that the cluster serves and archives new writes.
     private void recover() {
+        settle();
+        if (isRolledBack()) {
+            acceptLosses();
+            awaitBackup();
+        }
+    }
+
+    /// Does what `raftctl backup clear-alarm` does.
+    private void acceptLosses() {
+        long seenRevision = clients.seenRevision;
+        await("RECOVERY", () -> {
+            leaders().filter(leader -> !BackupClients.openLosses(leader).isEmpty()).forEach(leader -> {
+                leader.replica.requests().write(new TimelineCommand.ClearLosses(), null, _ -> {});
+                leader.machine.run(leader::work);
+            });
+            return world.isWhole() && !isRolledBack();
+        });
+        world.running().forEach(member -> BackupClients.requireBeyond(seenRevision, member));
+        world.coverage.hit("rollback accepted");
+    }
+
+    private boolean isRolledBack() {
+        return world.running().stream().anyMatch(member -> !BackupClients.openLosses(member).isEmpty());
+    }
+
+    /// Like [#recover], but leaves the alarm about a rollback.
+    private void settle() {
         if (world.levelMax < FormatLevel.NEWEST) {
             world.levelMax = FormatLevel.NEWEST;
             world.machines.forEach(RepairMachine::restart);
@@ -448,24 +539,19 @@ public final class BackupSimulation {
         endFaults();
         await("RECOVERY", world::isWhole);
         long revision = world.running().stream().mapToLong(member -> member.turns.store().revision()).max().orElseThrow();
-        await("BACKUP_RESUMES", () -> world.isWhole() && leaders().map(leader -> leader.backup().archiver().status())
-                .anyMatch(status -> status.revision() > revision && !status.checking() && !status.needsAttention()));
+        await("BACKUP_RESUMES", () -> world.isWhole() && leaders().anyMatch(leader -> archivesBeyond(revision, leader)));
         pass(2 * SECOND);
+    }
+
+    /// A store that was rolled back gets no new revision, so the archive must have its last one.
+    private static boolean archivesBeyond(long revision, RepairMember leader) {
+        BackupStatus status = leader.backup().archiver().status();
+        long expected = BackupClients.openLosses(leader).isEmpty() ? revision + 1 : leader.turns.store().revision();
+        return status.revision() >= expected && !status.checking() && !status.needsAttention();
     }
 
     private Stream<RepairMember> leaders() {
         return world.running().stream().filter(member -> member.backup().source().leadingTerm() != 0);
-    }
-
-    private void write() {
-        List<RepairMember> running = world.running();
-        if (!running.isEmpty()) {
-            RepairMember member = random.pick(running);
-            Bytes key = Bytes.utf8("key-" + writes++);
-            member.replica.requests().write(KeyWrite.put(key, key, KeyWrite.UNCONDITIONAL), null, _ -> {});
-            member.machine.run(member::work);
-        }
-        world.events.after(random.between(1, random.percent(2) ? 10 * SECOND : SECOND / 2), this::write);
     }
 
     private void pass(long nanos) {

@@ -172,11 +172,19 @@ final class FailoverCheck {
         List<VoteRefusal> earlier = followers.stream().flatMap(follower -> follower.turns().refusals().stream()).toList();
         runFor((timeoutTicks + 2) * tickNanos, this::isDecided);
         if (isSplitByAMissedHeartbeat()) {
-            // the next timeouts are random, so only the recovery after the faults has a bound
+            requireLeaderAfterSplit(startNanos, 3 * timeoutTicks + 2);
             return;
         }
         boolean isRefused = followers.stream().anyMatch(candidate -> isDeniedAQuorum(candidate, earlier));
         requireLeaderWithin(LeaderFault.SILENCE, startNanos, (isRefused ? 2 * timeoutTicks : timeoutTicks) + 2);
+    }
+
+    /// The next timeouts are random, and up to twice as long. Clients may be turned away meanwhile.
+    private void requireLeaderAfterSplit(long startNanos, long limitTicks) {
+        world.coverage.hit("failover after a split vote");
+        world.events.run(startNanos + limitTicks * tickNanos, () -> followers.stream().noneMatch(SimProcess::isLeader));
+        world.check(followers.stream().anyMatch(SimProcess::isLeader) || world.events.isStopped(), Rule.FAILOVER,
+                "after a split vote, the followers of term %d elect no leader within %d ticks", term, limitTicks);
     }
 
     /// The timeout of a follower that has missed the leader's last heartbeat can end together with that of the follower before it.

@@ -6,12 +6,15 @@ import static dev.raftd.server.sim.RepairWorld.SECOND;
 import static dev.raftd.server.sim.RepairWorld.check;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.FollowStatus;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.FollowCommand;
+import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.Lease;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.Write;
+import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
 import dev.raftd.server.sim.SimSource.MemberCondition;
 import java.util.List;
@@ -31,6 +34,7 @@ import java.util.stream.Stream;
 /// | `TRUE_LAG` | the reported lag is not less than the real one, apart from the time to notice it |
 /// | `NEEDLESS_STOP` | the copy stops only if the source no longer has its history |
 /// | `STOPS` | in that case, it does stop |
+/// | `OUTDATED` | a member reports its store as outdated exactly while the copy is stopped |
 /// | `CATCHES_UP` | once the faults end, keys, compaction, leases and users are equal, and a verification says so |
 /// | `ONE_WRITER` | a source that answers prevents the promotion |
 /// | `PROMOTION` | a promoted copy is beyond all revisions of the source, accepts writes, and lets its leases expire |
@@ -92,6 +96,7 @@ public final class FollowSimulation {
 
     private void useCopy() {
         List<RepairMember> running = world.running().stream().filter(member -> member.driver().hasSource()).toList();
+        world.running().stream().filter(member -> member.replica.recovered().isDone()).forEach(this::checkOutdated);
         if (!running.isEmpty() && !isPromoting) {
             RepairMember member = random.pick(running);
             if (random.percent(70)) {
@@ -106,6 +111,18 @@ public final class FollowSimulation {
             }
         }
         world.events.after(random.between(1, SECOND), this::useCopy);
+    }
+
+    /// The gate ends watches and fails the health checks for this reason.
+    private void checkOutdated(RepairMember member) {
+        FollowState follow = member.turns.store().follow();
+        boolean isStopped = follow != null && follow.phase() == FollowState.Phase.STOPPED;
+        Failure reason = member.replica.requests().outdatedReason();
+        check(isStopped ? reason != null && reason.code() == ErrorCode.COPY_STOPPED : reason == null, "OUTDATED",
+                member.machine.name + " has the state " + follow + ", but reports " + reason);
+        if (isStopped) {
+            world.coverage.hit("stopped copy is outdated");
+        }
     }
 
     private void read(RepairMember member) {

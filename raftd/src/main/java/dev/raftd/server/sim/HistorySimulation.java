@@ -4,10 +4,20 @@ import static dev.raftd.server.sim.RepairWorld.SECOND;
 import static dev.raftd.server.sim.RepairWorld.check;
 import static java.util.Objects.requireNonNull;
 
+import dev.raftd.api.Bytes;
 import dev.raftd.condition.Effects;
+import dev.raftd.server.kv.AuthCommand;
+import dev.raftd.server.kv.Command;
+import dev.raftd.server.kv.SecretHash;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.kv.Write;
 import dev.raftd.server.membership.MemberChange;
 import dev.raftd.server.process.ExitReason;
+import dev.raftd.server.storage.Disk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /// Simulates members whose data belongs to different histories of one cluster, without self-repair.
@@ -18,9 +28,14 @@ import org.jspecify.annotations.NullMarked;
 /// | `KEPT_APART` | a member with the earlier history keeps running, keeps its store, and follows no leader of the later one |
 /// | `REPORTS_BOTH` | every member reports the second cluster, and no longer once that has stopped |
 /// | `REFUSES` | a member that has lost data, and has not served writes since, exits or refuses requests |
+/// | `VERDICT_STAYS` | a member that has founded a second cluster still refuses once its witness is silent, and after a restart |
 /// | `RECOVERY` | after failed starts on a stale copy, the member runs on its original directory |
 @NullMarked
 final class HistorySimulation {
+    /// Longer than a member remembers a witness.
+    private static final long SILENCE_NANOS = 12 * SECOND;
+    private static final Bytes ONLY_KEY = Bytes.utf8("only");
+
     private final RepairWorld world;
     private final SeededRandom random;
     private final RepairScene scene;
@@ -40,12 +55,12 @@ final class HistorySimulation {
     }
 
     private void play() {
-        switch (random.below(7)) {
+        switch (random.below(9)) {
             case 0 -> startStaleCopy();
             case 1, 2 -> foundAgain();
-            case 3 -> rollBackMajority();
-            case 4 -> foundAgainWithoutWrites();
-            case 5 -> startEarlyCopyAfterRemoval();
+            case 3, 4, 5 -> rollBackMajority();
+            case 6 -> foundAgainWithoutWrites();
+            case 7 -> startEarlyCopyAfterRemoval();
             default -> foundAgainAlone();
         }
     }
@@ -118,7 +133,13 @@ final class HistorySimulation {
         }
         List<RepairMachine> majority = leaveBehind(leftovers);
         majority.forEach(machine -> machine.replaceVolume(copies.get(world.machines.indexOf(machine))));
-        serve(majority);
+        switch (random.below(4)) {
+            case 0 -> serveOnly("a lease grant", new Command.GrantLease(1, 3_600), view -> view.lease(1) != null, majority);
+            case 1 -> serveOnly("a new user", new AuthCommand.AddUser("app", new SecretHash(Bytes.EMPTY), true),
+                    view -> !view.auth().users().isEmpty(), majority);
+            case 2 -> serveOnly("a put", Write.put(ONLY_KEY, ONLY_KEY), view -> view.get(ONLY_KEY) != null, majority);
+            default -> serve(majority);
+        }
         meetLeftovers();
         world.coverage.hit(undoesRemoval ? "removal rolled back" : "majority rolled back");
     }
@@ -165,15 +186,41 @@ final class HistorySimulation {
             second.start();
             check(scene.passUntil(5 * SECOND, () -> has(first, Effects.FOUNDED_TWICE)), "REFUSES", "an empty second cluster serves");
             second.stop();
-            if (random.percent(50)) {
-                first.restart();
-            }
+            scene.write();
+            requireLastingVerdict(first);
+            deleteVerdict(first);
             world.coverage.hit("empty single member refuses");
+        } else {
+            scene.write();
         }
-        scene.write();
         serve(List.of(first));
         meetLeftovers();
         world.coverage.hit("founded again alone");
+    }
+
+    private void requireLastingVerdict(RepairMachine machine) {
+        long revision = requireNonNull(machine.member()).replica.revision();
+        scene.pass(SILENCE_NANOS);
+        check(refusesAt(revision, machine), "VERDICT_STAYS", "an empty second cluster serves once its witness is silent");
+        machine.restart();
+        scene.pass(SILENCE_NANOS);
+        check(refusesAt(revision, machine), "VERDICT_STAYS", "an empty second cluster serves after a restart");
+    }
+
+    private static boolean refusesAt(long revision, RepairMachine machine) {
+        return has(machine, Effects.FOUNDED_TWICE) && requireNonNull(machine.member()).replica.revision() == revision;
+    }
+
+    /// Gives up the earlier data, as the alarm advises.
+    private static void deleteVerdict(RepairMachine machine) {
+        machine.stop();
+        try {
+            Disk wal = machine.disk().directory("wal");
+            wal.delete("founded-twice");
+            wal.sync();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /// Stops all machines, and returns those that begin another history.
@@ -189,6 +236,31 @@ final class HistorySimulation {
         majority.forEach(RepairMachine::start);
         scene.awaitWrites(majority);
         world.serving.addAll(majority);
+    }
+
+    /// The majority applies one change, and perhaps restarts. It gets no other write until the leftovers have made their claim.
+    private void serveOnly(String what, Command change, Predicate<StoreView> isApplied, List<RepairMachine> majority) {
+        scene.isWriting = false;
+        majority.forEach(RepairMachine::start);
+        scene.await("its majority", () -> majority.stream().allMatch(HistorySimulation::isReady));
+        scene.repeatOnLeader(what, requests -> requests.write(change, null, _ -> {}),
+                _ -> world.running().stream().allMatch(member -> holds(isApplied, member)));
+        world.serving.addAll(majority);
+        boolean restarts = random.percent(50);
+        if (restarts) {
+            majority.forEach(RepairMachine::restart);
+            scene.pass(random.between(0, 5 * SECOND));
+        }
+        world.leftovers.forEach(RepairMachine::start);
+        scene.pass(5 * SECOND);
+        scene.isWriting = true;
+        world.coverage.hit("only " + what + (restarts ? " and a restart" : ""));
+    }
+
+    private static boolean holds(Predicate<StoreView> condition, RepairMember member) {
+        try (StoreView view = member.turns.openStore()) {
+            return condition.test(view);
+        }
     }
 
     private void meetLeftovers() {
@@ -209,7 +281,7 @@ final class HistorySimulation {
                 && hashes.equals(leftovers.stream().map(member -> member.turns.store().hash()).toList()), "KEPT_APART",
                 "a member with the earlier history has exited, has a leader, or has another store");
         world.leftovers.forEach(RepairMachine::stop);
-        scene.pass(12 * SECOND);
+        scene.pass(SILENCE_NANOS);
         check(world.serving.stream().noneMatch(machine -> has(machine, Effects.SECOND_CLUSTER)), "REPORTS_BOTH",
                 "the alarm outlasts its cause");
     }

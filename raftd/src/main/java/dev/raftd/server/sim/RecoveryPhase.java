@@ -109,7 +109,7 @@ final class RecoveryPhase {
                 Write write = uncheckedPut("compacted", "" + i);
                 leader.requests().write(world.users.root(), write, null, (Result<CommandResult> answer) -> {});
             }
-            Command compact = new Command.Compact(leader.turns().store().revision() + COMPACTED_CHANGES);
+            Command compact = world.rules.stores.compaction(leader.turns().store().revision() + COMPACTED_CHANGES);
             leader.requests().write(world.users.root(), compact, null, (Result<CommandResult> answer) -> {});
             leader.wakeLoop();
         }

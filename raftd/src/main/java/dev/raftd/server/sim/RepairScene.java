@@ -28,6 +28,8 @@ final class RepairScene {
     private static final long RECOVERY_NANOS = 120 * SECOND;
     private static final long STEP_NANOS = SECOND / 10;
 
+    /// Whether [#write] sends its puts to the members.
+    boolean isWriting = true;
     private final RepairWorld world;
     private final SeededRandom random;
     private final List<Bytes> acknowledged = new ArrayList<>();
@@ -111,7 +113,7 @@ final class RepairScene {
         if (world.copy != null) {
             world.copy.source.history().apply(Write.put(key, key), world.events.nowNanos());
             acknowledged.add(key);
-        } else if (!running.isEmpty()) {
+        } else if (isWriting && !running.isEmpty()) {
             RepairMember member = random.pick(running);
             member.machine.run(() -> {
                 member.replica.requests().write(writer, KeyWrite.put(key, key, KeyWrite.UNCONDITIONAL), null, result -> {

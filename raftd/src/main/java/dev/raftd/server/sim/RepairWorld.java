@@ -91,6 +91,8 @@ final class RepairWorld {
     private final long seed;
     private long clusterId;
     private final Set<Long> startedIds = new TreeSet<>();
+    /// See [#allowStartUnlessAnnounced].
+    private final Set<Long> unannouncedIds = new TreeSet<>();
     private final Map<Long, Admission> admissions = new TreeMap<>();
     private final Map<Long, Long> hashes = new TreeMap<>();
     private int lossPercent;
@@ -143,6 +145,7 @@ final class RepairWorld {
     void beginHistory(long nextClusterId) {
         clusterId = nextClusterId;
         startedIds.clear();
+        unannouncedIds.clear();
         hashes.clear();
     }
 
@@ -150,7 +153,7 @@ final class RepairWorld {
     /// peers reject its handshake.
     void allowStartUnlessAnnounced(long id) {
         if (running().stream().map(peer -> peer.turns.store().members().get(id)).allMatch(m -> m != null && m.clientUrls() == null)) {
-            startedIds.remove(id);
+            unannouncedIds.add(id);
         }
     }
 
@@ -269,8 +272,11 @@ final class RepairWorld {
     /// A second start of an id on a new directory would forget votes and entries. For a founder, it would also create a second cluster.
     void started(RepairMachine machine, Identity run, boolean isNewDirectory) {
         machine.trace("starts with the id " + run.memberId() + (isNewDirectory ? " on an empty volume" : ""));
-        check(startedIds.add(run.memberId()) || !isNewDirectory, "ID_REUSED",
-                machine.name + " starts with the id " + run.memberId() + " on an empty volume, but that id has run before");
+        if (!startedIds.add(run.memberId()) && isNewDirectory) {
+            check(unannouncedIds.remove(run.memberId()), "ID_REUSED",
+                    machine.name + " starts with the id " + run.memberId() + " on an empty volume, but that id has run before");
+            coverage.hit("unannounced id starts again");
+        }
         check(clusterId != 0, "NO_FOUNDING", machine.name + " starts with the id " + run.memberId() + ", although there is an archive");
         check(run.clusterId() == clusterId, "SECOND_CLUSTER", machine.name + " starts in the cluster " + run.clusterId());
     }

@@ -36,6 +36,8 @@ enum Rule {
     LEASE,
     /// Commands have the same results as in a simple model of the store, and each command that changes keys creates one revision.
     STORE,
+    /// Only a client compacts the history, unless the members have the default retention.
+    RETENTION,
     /// A watch reports every change to its keys once and in order, and never reports progress beyond an unreported change.
     WATCH,
     /// A write that is retried in a session is applied once.

@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Clients that own leases. Checks that a lease expires only after its time to live has passed without a renewal, and that it always
-/// expires eventually.
+/// Clients that own leases. Checks that a lease expires only after its time to live has passed without a renewal, that it always
+/// expires eventually, and that it never lives again once a renewal has reported it gone.
 final class SimLeases {
     static final KeyRange KEYS = KeyRange.prefix(Bytes.utf8("leased/"));
     private static final int LEASES = 3;
@@ -153,10 +153,10 @@ final class SimLeases {
                 requireFullTtl(currentLease);
                 requireSafeCheckpoint(currentLease);
             }
-        } else if (currentLease != null && currentLease.isAlive() && currentLease.grantedNanos < sentNanos) {
-            world.check(hasTtlElapsed(currentLease, world.events.nowNanos(), clockRate(currentLease, process.node().clockRate())),
-                    Rule.LEASE,
-                    "member %d does not renew lease %d, which has time left", process.id(), id);
+        } else if (currentLease != null && currentLease.grantedNanos < sentNanos) {
+            // until its end is committed, the next leader could renew the lease
+            world.coverage.hit("lease reported gone");
+            world.check(!currentLease.isAlive(), Rule.LEASE, "member %d reports lease %d as gone, but it has not ended", process.id(), id);
         }
     }
 

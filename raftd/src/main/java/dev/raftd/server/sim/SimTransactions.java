@@ -67,7 +67,7 @@ final class SimTransactions {
     }
 
     private void compact(StoreView store) {
-        requests.write(new Command.Compact(Math.max(1, store.revision() - random.below(OLD_REVISIONS))), null, response -> {});
+        requests.write(world.rules.stores.compaction(Math.max(1, store.revision() - random.below(OLD_REVISIONS))), null, response -> {});
     }
 
     private static Bytes account(int number) {

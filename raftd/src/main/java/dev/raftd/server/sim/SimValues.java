@@ -2,7 +2,6 @@ package dev.raftd.server.sim;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
-import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.Compare;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.Operation;
@@ -33,7 +32,7 @@ final class SimValues {
     /// Whether the members have the default retention, and not one that keeps all versions.
     final boolean givesWay;
     /// Low enough to be announced, but never reached; 0 for none.
-    private final long indexBytesMax;
+    final long indexBytesMax;
     /// The size of a key that raises the cluster to the format level of free tombstones; 0 for none.
     private final int largeKeyBytes;
     private int largePuts;
@@ -118,7 +117,7 @@ final class SimValues {
         StoreView view = process.openView();
         if (random.percent(30)) {
             // a snapshot moves only the values that are not compacted, so the view has to read the others from their old files
-            requests.write(new Command.Compact(view.revision()), null, _ -> {});
+            requests.write(world.rules.stores.compaction(view.revision()), null, _ -> {});
         }
         world.events.after(random.between(1, VIEW_ELECTIONS_MAX * world.parameters.electionNanos()), () -> {
             boolean hasDeletedFiles = process.node().disk().deletedOpenFiles() > 0;

@@ -50,6 +50,7 @@ final class StoreRules {
     private final Set<Bytes> rejectedValues = new HashSet<>();
     /// The results of the reference store, by index.
     private final Map<Long, WriteResult> results = new HashMap<>();
+    private final Set<Long> requestedCompactions = new HashSet<>();
     private long acknowledged;
 
     StoreRules(World world) {
@@ -73,6 +74,22 @@ final class StoreRules {
         StoreState before = state;
         state = publish();
         world.formats.committed(e, before, state);
+        checkRetention(e, before.position().compacted(), state.position().compacted());
+    }
+
+    /// A client's request for a compaction.
+    Command compaction(long revision) {
+        requestedCompactions.add(revision);
+        return new Command.Compact(revision);
+    }
+
+    /// No retention of the simulation expires a revision.
+    private void checkRetention(Entry e, long before, long compacted) {
+        if (compacted != before && !requestedCompactions.contains(compacted)) {
+            world.coverage.hit("history compacted early");
+            world.check(world.values.givesWay, Rule.RETENTION, "entry %d compacts at revision %d, which no client has asked for", e.index(),
+                    compacted);
+        }
     }
 
     private StoreState publish() {

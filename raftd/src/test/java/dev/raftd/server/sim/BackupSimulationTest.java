@@ -18,7 +18,8 @@ class BackupSimulationTest {
                 "not OK: gap", "not OK: backup fails", "target accepted", "second cluster stays out", "archive taken over",
                 "returned after a second cluster",
                 "deleted: snap", "deleted: chunk", "revert served", "revert refused", "start: JOIN", "target: DOWN", "target: STALLS",
-                "target: FULL", "target: LOSES_ANSWERS");
+                "target: FULL", "target: LOSES_ANSWERS", "write refused after a rollback", "read refused after a rollback",
+                "rollback accepted", "restore asks for the timeline", "empty volume beside its archive", "served without the archive");
     }
 
     @Test

@@ -3,11 +3,14 @@ package dev.raftd.server.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FailoverCheckTest {
+    private static final int SEARCHED_WORLDS = 500;
+
     private final World world = settledWorlds(3).findFirst().orElseThrow();
     private final SimProcess leader = world.leader();
     private final List<SimProcess> followers = world.running().stream().filter(member -> member != leader).toList();
@@ -44,7 +47,30 @@ class FailoverCheckTest {
 
     @Test
     void theVoteMaySplitIfTheSecondFollowerMissedTheLastHeartbeat() {
-        assertThat(Simulation.run(805489232828L, SimOptions.DEFAULT).violation()).isNull();
+        World split = splitVote(_ -> {});
+
+        assertThat(split.violation()).isNull();
+    }
+
+    @Test
+    void aSplitVoteExcusesOnlyThreeTimeouts() {
+        World stalled = splitVote(each -> each.events.after(each.parameters.electionNanos() * 5 / 4,
+                () -> each.running().forEach(member -> member.node().pause(3 * each.parameters.electionNanos()))));
+
+        assertThat(stalled.violation().detail()).contains("after a split vote", "elect no leader within 47 ticks");
+    }
+
+    /// The first world in which the vote splits after the leader falls silent. Its followers must tick at almost the same time.
+    private static World splitVote(Consumer<World> atSilence) {
+        return settledWorlds(3).limit(SEARCHED_WORLDS).filter(each -> {
+            SimProcess silent = each.leader();
+            SimProcess second = each.running().stream().filter(member -> member != silent).toList().getLast();
+            each.net.cut(silent.id(), second.id(), each.parameters.electionNanos());
+            each.events.run(each.events.nowNanos() + 3 * each.parameters.tickMillis() * RunParameters.MILLIS, () -> true);
+            atSilence.accept(each);
+            new FailoverCheck(each, silent, each.running()).requireNewLeader(FailoverCheck.LeaderFault.SILENCE);
+            return each.coverage.counts().containsKey("failover after a split vote");
+        }).findFirst().orElseThrow(() -> new AssertionError("no vote has split"));
     }
 
     @Test

@@ -16,7 +16,7 @@ class FollowSimulationTest {
         assertThat(summary.violations()).extracting(result -> "seed " + result.seed() + ": " + result.violation()).isEmpty();
         assertThat(summary.coverage()).containsKeys("import", "start: JOIN", "volume lost", "power cut during a write", "fragment",
                 "watch broken", "silent watch cancelled", "read served", "read refused", "source member: FOREIGN", "verdict: equal",
-                "verdict: different", "users denied");
+                "verdict: different", "users denied", "stopped copy is outdated");
         for (String reason : new String[]{"has compacted", "other events", "the source is at revision", "another cluster", "the hash"}) {
             assertThat(summary.coverage().keySet()).as(reason).anyMatch(name -> name.startsWith("stop: ") && name.contains(reason));
         }

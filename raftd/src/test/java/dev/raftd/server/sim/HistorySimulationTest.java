@@ -15,6 +15,6 @@ class HistorySimulationTest {
         assertThat(summary.violations()).extracting(result -> "seed " + result.seed() + ": " + result.violation()).isEmpty();
         assertThat(summary.coverage()).containsKeys("original after a stale copy", "founded again", "majority rolled back",
                 "removal rolled back", "empty cluster stopped", "empty single member refuses", "founded again alone",
-                "early copy of a removed member");
+                "early copy of a removed member", "only a lease grant", "only a new user", "only a put and a restart");
     }
 }

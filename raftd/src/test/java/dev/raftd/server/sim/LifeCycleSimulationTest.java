@@ -2,6 +2,7 @@ package dev.raftd.server.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,24 @@ class LifeCycleSimulationTest {
 
     @Test
     void aMemberThatLosesItsVolumeBeforeItsAnnouncementIsRefused() {
-        assertThat(LifeCycleSimulation.run(806330813568L).violation()).isNull();
+        SimulationLogging.disable();
+        RepairWorld world = new RepairWorld(1, List.of(3), 2 << 10);
+        world.machines.forEach(machine -> machine.repairsItself = false);
+        RepairScene scene = new RepairScene(world, world.random.fork("episodes"));
+        RepairMachine victim = world.machines.getLast();
+        SimulationResult result = world.run(() -> {
+            world.machines.forEach(RepairMachine::start);
+            // the founders connect before they elect a leader
+            scene.await("its handshakes", () -> world.running().size() == 3
+                    && world.running().stream().allMatch(peer -> peer.machine == victim || peer.knows(victim.member())));
+            victim.replaceVolume(new SimDisk());
+            world.allowStartUnlessAnnounced(victim.id);
+            victim.start();
+            scene.await("an exit", () -> victim.lastExit != null);
+        });
+
+        assertThat(result.violation()).isNull();
+        assertThat(result.coverage()).containsKey("unannounced id starts again");
+        assertThat(victim.lastExit.code()).isEqualTo("data_missing");
     }
 }

@@ -31,6 +31,7 @@ class SimulationTest {
             "trouble FLAPPING_MEMBER follower", "trouble FLAPPING_MEMBER leader", "trouble RESTARTING follower",
             "trouble RESTARTING leader", "request repeated", "linearizable read", "serializable read", "transfer done",
             "transfer rejected by its compares", "lease revoked", "lease expired",
+            "lease reported gone",
             "lease renewed", "lease checkpoint written", "lease checkpoint removed by a renewal", "format level raised",
             "tombstones no longer count",
             "watch reports changes", "watch reports progress", "watch ended by a compaction", "write in a session",
