@@ -143,6 +143,16 @@ record TimelineRules(long clusterId, Ancestry ancestry) {
                 .map(ArchivedTimeline::branch)
                 .findFirst().orElse(null);
         List<LostChanges> losses = new ArrayList<>();
+        if (verdict.branch == BranchCause.ROLLBACK && ancestry.tenures().isEmpty()) {
+            // Such a store takes the last timeline for its home. If that began with a rollback, too, an earlier one has later revisions.
+            for (ArchivedTimeline other : tree.timelines()) {
+                ArchiveTail tail = Objects.requireNonNull(tails.get(other));
+                boolean isAhead = tail.restorable().revision() > end.revision();
+                if (!supersedes(other, leftMillis) && isAhead && !admission.foreign().contains(other)) {
+                    addLoss(losses, other, tail, new StorePoint(0, other.branch().revision()));
+                }
+            }
+        }
         if (verdict.branch == BranchCause.ROLLBACK) {
             addLoss(losses, home, own, shared);
         } else if (verdict.branch == BranchCause.UNPROVEN && recorded != null) {
