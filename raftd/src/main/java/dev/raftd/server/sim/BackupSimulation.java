@@ -434,6 +434,8 @@ public final class BackupSimulation {
         }
         if (random.percent(50)) {
             recover();
+        } else if (random.percent(50)) {
+            restore();
         }
     }
 

@@ -47,17 +47,24 @@ class RepairMutantTest {
             Map.entry("mergesWithTheFirstTime", new Expected("EXACT_RESTORE", 1)),
             Map.entry("reportsWhatWasWritten", new Expected("TRUE_STATUS", 2)),
             Map.entry("forgetsTheLagOfTheFormerLeader", new Expected("TRUE_STATUS", 1)),
-            Map.entry("expiresBeyondTheBranch", new Expected("KEPT", 1)),
+            Map.entry("expiresBeyondTheBranch", new Expected("KEPT", 2)),
             Map.entry("foundsBesideAnUnreadableArchive", new Expected("NO_FOUNDING", 6)),
             Map.entry("forgetsTheAlarmAtAnElection", new Expected("ALARM", 2)),
             Map.entry("refusesItsArchiveAfterARestore", new Expected("BACKUP_RESUMES", 1)),
-            Map.entry("prefersTheSurvivor", new Expected("ADVICE", 8)),
+            Map.entry("prefersTheSurvivor", new Expected("ADVICE", 9)),
             Map.entry("trustsTheClusterId", new Expected("OWN_HISTORY", 2)),
-            Map.entry("startsAnArchiveBelowTheMountPoint", new Expected("NOT_OK", 4)),
+            Map.entry("startsAnArchiveBelowTheMountPoint", new Expected("NOT_OK", 5)),
             Map.entry("callsAGapHealthy", new Expected("NOT_OK", 5)),
-            Map.entry("writesBesideARunningCluster", new Expected("ONE_WRITER", 1)),
-            Map.entry("takesASecondClusterForARollback", new Expected("ALARM", 2)),
-            Map.entry("overlooksASibling", new Expected("ALARM", 1)));
+            Map.entry("writesBesideARunningCluster", new Expected("ONE_WRITER", 7)),
+            Map.entry("takesASecondClusterForARollback", new Expected("ALARM", 14)),
+            Map.entry("overlooksASibling", new Expected("ALARM", 2)),
+            Map.entry("writesAfterARollback", new Expected("REFUSES", 2)),
+            Map.entry("readsAfterARollback", new Expected("REFUSES", 2)),
+            Map.entry("foundsBesideItsArchive", new Expected("NO_FOUNDING", 29)),
+            Map.entry("takesAnOutageForARollback", new Expected("SERVES", 1)),
+            Map.entry("reusesRevisionsAfterARollback", new Expected("NEW_REVISIONS", 2)),
+            Map.entry("reusesRevisionsAfterARestore", new Expected("NEW_REVISIONS", 25)),
+            Map.entry("overlooksAnEarlierRollback", new Expected("NEW_REVISIONS", 34)));
 
     private static final Map<String, Expected> EXPECTED_OF_COPY = Map.ofEntries(
             Map.entry("everyFounderImports", new Expected("ONE_IMPORT", 33)),
@@ -79,7 +86,8 @@ class RepairMutantTest {
             Map.entry("takesARefusalForNoChange", new Expected("KNOWN_USERS", 16)),
             Map.entry("readsWithOldUsers", new Expected("KNOWN_USERS", 38)),
             Map.entry("promotesBesideTheSource", new Expected("ONE_WRITER", 2)),
-            Map.entry("promotesWithoutAdvancing", new Expected("PROMOTION", 1)));
+            Map.entry("promotesWithoutAdvancing", new Expected("PROMOTION", 1)),
+            Map.entry("looksCurrentAfterAStop", new Expected("OUTDATED", 1)));
 
     private static final Map<String, Expected> EXPECTED_OF_SWITCH = Map.ofEntries(
             Map.entry("takesOverWithoutAFence", new Expected("ONE_WRITER", 64)),
@@ -120,7 +128,11 @@ class RepairMutantTest {
             Map.entry("regroupsUnasked", new Expected("KNOWS_ITS_PLACE", 1)),
             Map.entry("staysOutOfServiceAfterTheReturn", new Expected("CONDITION_ENDS", 3)),
             Map.entry("reportsACloneAsItsOwnFault", new Expected("OWN_FAULT", 20)),
-            Map.entry("overlooksALostDirectory", new Expected("OWN_DIRECTORY", 3)));
+            Map.entry("overlooksALostDirectory", new Expected("OWN_DIRECTORY", 3)),
+            Map.entry("forgetsASecondFoundingInSilence", new Expected("VERDICT_STAYS", 72)),
+            Map.entry("forgetsASecondFoundingAtARestart", new Expected("VERDICT_STAYS", 72)),
+            Map.entry("countsOnlyKeysAsWrites", new Expected("MAJORITY_SERVES", 104)),
+            Map.entry("countsOnlyWritesSinceTheStart", new Expected("MAJORITY_SERVES", 8)));
 
     /// Returns the violated invariant of a seed, or an empty string. Its interface uses only JDK types, which all class loaders share.
     public static final class RepairSeedRunner implements LongFunction<String> {
