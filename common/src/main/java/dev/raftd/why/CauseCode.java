@@ -36,7 +36,7 @@ public enum CauseCode {
                     + "the evidence has the error code"),
     TLS_FAILED("follow the next step for the reason that the cause gives; changed files take effect without a restart"),
     STATE_DIFFERS("replace the member: 'raftctl members replace'"),
-    DIRECTORY_LOST("do not stop that member before you have saved its store with 'raftctl snapshot save --serializable'"),
+    DIRECTORY_LOST("do not stop that member before you have saved its store with 'raftctl snapshot save FILE --serializable'"),
     MEMBER_MOVED("restart that member at its stored peer URL, or confirm the move with the commands that 'raftctl why' prints"),
     DUPLICATE_MEMBER("keep the clone stopped; to make its machine a member, use 'raftctl members add'"),
     EXITED("fix what made the member exit before you start it again"),

@@ -141,7 +141,8 @@ final class SpaceTrouble {
         boolean compacts = trend.oldBytes() > liveBytes;
         if (compacts) {
             step = "discard the old versions, which frees " + ByteSizes.rounded(trend.oldBytes()) + ": 'raftctl compact " + trend.revision()
-                    + "' (lists in progress and lagging watches must then start again); 'raftctl du" + word + "' shows where they are";
+                    + "' (lists in progress and lagging watches must then start again), and set a shorter --auto-compaction-retention; "
+                    + "'raftctl du" + word + "' shows where they are";
         } else if (limits.isKubernetes(writer, blamed == null ? null : blamed.prefix())) {
             // Kubernetes runs finalizers and deletes dependent objects only if a deletion passes its API server
             step = "delete " + (blamed == null ? "unused" : "those") + " objects with kubectl ('raftctl du" + word + "' shows the parts), "

@@ -116,10 +116,10 @@ final class SpaceIT {
                 putLog(member, 0);
             }
 
-            assertThat(member.put("k", "refused", "k").body()).contains("store_full");
+            assertThat(putLog(member, 1)).isEqualTo(507);
             assertThat(member.get("/v1/kv/%2Flogs%2Fapp%2F0?revision=2").statusCode()).isEqualTo(200);
             raftctl(member, "compact", "28");
-            assertThat(member.put("k", "accepted", "later").statusCode()).isEqualTo(200);
+            assertThat(putLog(member, 1)).isEqualTo(200);
         }
     }
 

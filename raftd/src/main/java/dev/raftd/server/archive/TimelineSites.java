@@ -46,13 +46,16 @@ public record TimelineSites(List<Site> sites) {
     }
 
     /// The timelines that a restore for these peer URLs could mean instead of the newest one. If that has run at other URLs than both the
-    /// restore and an earlier timeline, it may be a rehearsal's, or that of a cluster which has moved.
+    /// restore and an earlier timeline, it may be a rehearsal's, or that of a cluster which has moved. The last one at these URLs hides
+    /// all others.
     public List<ArchivedTimeline> alternativesTo(String newest, Collection<String> peerUrls) {
         Site last = sites.stream().filter(site -> site.timeline.label().equals(newest)).findFirst().orElse(null);
         if (last == null || last.places.isEmpty() || last.hasRunAt(peerUrls)) {
             return List.of();
         }
-        return sites.subList(0, sites.indexOf(last)).stream()
-                .filter(site -> site.isRestorable && Collections.disjoint(site.places, last.places)).map(Site::timeline).toList();
+        List<Site> earlier = sites.subList(0, sites.indexOf(last)).reversed().stream()
+                .filter(site -> site.isRestorable && Collections.disjoint(site.places, last.places)).toList();
+        return earlier.stream().filter(site -> site.hasRunAt(peerUrls)).findFirst().map(List::of).orElse(earlier).stream()
+                .map(Site::timeline).toList();
     }
 }

@@ -35,7 +35,7 @@ public final class MaintenanceGate {
     private static final Set<ErrorCode> RESCUABLE = EnumSet.of(ErrorCode.NO_LEADER, ErrorCode.NO_QUORUM, ErrorCode.TIMEOUT,
             ErrorCode.NO_SPACE, ErrorCode.DIRECTORY_LOST, ErrorCode.ROLLED_BACK, ErrorCode.COPY_STOPPED);
     private static final String RESCUE = "; to save this member's store, although it may lack acknowledged writes, run "
-            + "'raftctl snapshot save --serializable'";
+            + "'raftctl snapshot save FILE --serializable'";
 
     private final Guard guard;
     private final HeldViews views;

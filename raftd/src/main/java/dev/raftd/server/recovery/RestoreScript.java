@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record RestoreScript(MemberLaunch launch, List<Seat> seats) {
     static final String SET_ASIDE = "--set-aside";
     private static final String STOP = "# Stop all members.";
-    private static final String ON_FAILURE = "# If a command fails, do not continue, and do not start the members; 'raftd recover bring-back DIR' undoes set-aside.";
+    private static final String ON_FAILURE = "# If a command fails, do not continue, and do not start the members; 'raftd recover bring-back DIR NAME' undoes set-aside.";
     private static final String THEN = " &&";
     private static final String START = "# Start all members with their usual options.";
     private static final String SAME_ID = "# All members must have printed the same new cluster id.";
