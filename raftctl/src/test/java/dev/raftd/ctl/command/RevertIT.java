@@ -169,7 +169,7 @@ final class RevertIT {
                 .run("revert", "--prefix", "r/", "--to", revision, "-y");
 
         assertThat(run.err()).contains("nothing was changed", "XDG_STATE_HOME");
-        assertThat(succeeded(root().run("get", "r/1", "--print-value-only"))).isEmpty();
+        assertThat(root().run("get", "r/1").err()).contains("key_not_found");
     }
 
     @Test
