@@ -236,7 +236,7 @@ final class OutdatedDataIT {
         assertThat(copy.get("/readyz").statusCode()).isEqualTo(200);
 
         try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
- Stream<String> events = watch(http, copy)) {
+                Stream<String> events = watch(http, copy)) {
             source.kill();
             machines.shell("rm -r 'data 1'");
             source.start();

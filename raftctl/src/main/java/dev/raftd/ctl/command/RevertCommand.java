@@ -192,8 +192,9 @@ final class RevertCommand implements Callable<Integer> {
                 planner.resume(keys, kept, plan);
                 if (!invocation.isJson()) {
                     progress.close();
-                    invocation.session().err().message("revision " + revision + " is compacted, so this reverts only the keys in the plan of "
-                            + "the earlier attempt, including those that have changed again");
+                    invocation.session().err()
+                            .message("revision " + revision + " is compacted, so this reverts only the keys in the plan of "
+                                    + "the earlier attempt, including those that have changed again");
                 }
                 return run(plan, kept, revision, "plan", progress);
             }

@@ -56,7 +56,8 @@ public record RestoredMoment(ArchiveReplay replay, List<String> details, long lo
             }
         }
         if (!others.isEmpty()) {
-            throw notEvident(archive, "ran at other peer URLs than this restore, so one of them may be a rehearsal", ArchiveReader.labels(others), "an earlier cluster");
+            throw notEvident(archive, "ran at other peer URLs than this restore, so one of them may be a rehearsal",
+                    ArchiveReader.labels(others), "an earlier cluster");
         }
     }
 
