@@ -190,12 +190,6 @@ final class RevertCommand implements Callable<Integer> {
             }
             try (RevertPlan plan = new RevertPlan()) {
                 planner.resume(keys, kept, plan);
-                if (!invocation.isJson()) {
-                    progress.close();
-                    invocation.session().err()
-                            .message("revision " + revision + " is compacted, so this reverts only the keys in the plan of "
-                                    + "the earlier attempt, including those that have changed again");
-                }
                 return run(plan, kept, revision, "plan", progress);
             }
         } catch (IOException e) {
@@ -206,6 +200,10 @@ final class RevertCommand implements Callable<Integer> {
     private int run(RevertPlan plan, KeptPlan kept, long revision, String source, ProgressLine progress)
             throws CommandException, RequestException, IOException {
         progress.close();
+        if (source.equals("plan") && !invocation.isJson()) {
+            invocation.session().err().message("revision " + revision + " is compacted, so this reverts only the keys in the plan of the "
+                    + "earlier attempt, including those that have changed again");
+        }
         preview(plan, revision, source);
         hasPreviewed = true;
         RevertWriter writer = new RevertWriter(invocation.cluster(), detachEndedLeases, (key, reason) -> {
