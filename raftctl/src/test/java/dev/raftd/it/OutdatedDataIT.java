@@ -101,7 +101,7 @@ final class OutdatedDataIT {
 
         assertThat(revision(member)).isEqualTo(4 + STEP);
         assertThat(member.get(Paths.KV + "/kept?revision=4").body()).contains("revision_compacted");
-        assertThat(member.put("new", "accepted", "new").statusCode()).isEqualTo(200);
+        assertThat(member.put("new", "accepted", "later").statusCode()).isEqualTo(200);
         assertThat(member.get("/readyz").statusCode()).isEqualTo(200);
     }
 

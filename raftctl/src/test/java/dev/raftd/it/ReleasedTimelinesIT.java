@@ -86,11 +86,17 @@ final class ReleasedTimelinesIT extends ArchivedMembers {
         Member first = members.getFirst();
         long index = Member.JSON.readTree(first.put("new", "value", "new").body()).required("index").asLong();
         RealCluster.await("the archive", () -> isArchived(index), () -> Member.outputs(members));
+        String timeline = "";
+        for (Member member : members) {
+            timeline = member.get("/v1/status", JsonNode.class).at("/backup/timeline").asText(timeline);
+        }
         members.forEach(Member::kill);
 
         run("raftd", "backup", "verify", file(cluster + "/archive"));
         ObjectNode keys = expected.get(cluster).get("keys").deepCopy();
-        assertThat(values(createCluster("restore", file(cluster + "/archive")))).isEqualTo(keys.put("new", "value"));
+        // at other URLs, the last timeline is not evident
+        assertThat(values(createCluster("restore", file(cluster + "/archive"), "--timeline", timeline)))
+                .isEqualTo(keys.put("new", "value"));
     }
 
     private boolean isArchived(long index) throws IOException, InterruptedException {
