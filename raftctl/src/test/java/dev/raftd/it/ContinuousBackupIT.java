@@ -97,6 +97,7 @@ class ContinuousBackupIT {
 
             List<Path> files = files(archive);
             Files.move(dir.resolve("node-1"), dir.resolve("lost"));
+            assertThat(Dist.run("raftd", "recover", "start-empty", dir.resolve("node-1").toString()).status()).isZero();
             member.start();
             put(cluster, "b");
             awaitBackup(cluster, backup -> backup.problem() != null && backup.problem().contains("another cluster with the same id"));
