@@ -70,7 +70,7 @@ final class FullStoreIT {
             awaitReady(old);
             int number = 0;
             for (; old.metric("raftd_store_bytes") < 190 << 20; number++) {
-                // more old versions than a quarter of the quota would be compacted
+                // that release compacts old versions beyond a quarter of the quota
                 for (int version = 0; version < (number % 4 == 0 ? 2 : 1); version++) {
                     assertThat(put(old, number, 5_000, 0).statusCode()).isEqualTo(200);
                 }

@@ -87,6 +87,8 @@ final class OutdatedDataIT {
         machines.shell("rm -r 'data 1'; mv earlier 'data 1'");
 
         member.start();
+        member.awaitStartOrExit();
+        assertThat(member.put("new", "early", "first").body()).as("the very first request").contains("rolled_back");
         machines.awaitWhy(List.of(member), "rolled_back", "raftctl backup clear-alarm");
 
         assertServesOnlySerializableReads(member);
@@ -213,6 +215,20 @@ final class OutdatedDataIT {
         machines.shell(restore + " --bump-revision " + 2 * STEP);
         member.start();
         assertThat(revision(member)).isEqualTo(2 + 2 * STEP);
+    }
+
+    @Test
+    void aSecondForcedClusterPassesTheFirst() throws Exception {
+        machines.found(urls).forEach(Member::kill);
+        machines.shell("cp -a 'data 1' earlier");
+        Member member = machines.start(1, urls, "--force-new-cluster");
+        machines.write(member, "seen");
+        member.kill();
+        machines.shell("raftd recover set-aside 'data 1'; cp -a earlier/. 'data 1'");
+
+        member.start();
+
+        assertThat(revision(member)).isGreaterThan(2 * STEP);
     }
 
     @Test

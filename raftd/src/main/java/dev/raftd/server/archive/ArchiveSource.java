@@ -58,6 +58,12 @@ public interface ArchiveSource {
     /// Reports the losses that this member has found as the leader, but could not commit yet; empty if there are none.
     default void foundLosses(List<Ancestry.LostChanges> losses) {}
 
+    /// Lets clients wait until this member has led for so long, or follows a leader that serves. Call it before the member serves.
+    default void beginWait(long millis) {}
+
+    /// Changes that time, unless the wait is over; 0 ends it.
+    default void limitWait(long millis) {}
+
     /// Contains the applied entries, except for those that were truncated.
     Storage log();
 

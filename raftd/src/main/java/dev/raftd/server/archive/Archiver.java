@@ -32,6 +32,10 @@ public final class Archiver {
     private static final long MARK_INTERVAL_MILLIS = 1_500;
     /// A call that takes longer counts as lag, even if no entry waits.
     private static final long SILENCE_MILLIS_MAX = 5_000;
+    /// How long clients wait for the first comparison with the archive; less than a request's default timeout.
+    private static final long FIRST_ANSWER_MILLIS = 3_000;
+    /// The same, once the archive has shown writes that the store lacks, but that may be a second cluster's.
+    private static final long FIRST_VERDICT_MILLIS = 10_000;
     private static final long UPKEEP_INTERVAL_MILLIS_MAX = 60_000;
     private static final String REPLACES_FILES = "the server ignores If-None-Match, so two clusters that start an archive at the same "
             + "moment can overwrite each other's files; give each cluster its own prefix";
@@ -104,6 +108,7 @@ public final class Archiver {
         deleting = new TaskFailure("the removal of old files from the archive", environment.monotonicMillis, 0);
         startMillis = clock.millis();
         lastSuccessMillis = environment.monotonicMillis.getAsLong();
+        source.beginWait(FIRST_ANSWER_MILLIS);
     }
 
     /// A snapshot's upload has its own thread, so that it does not delay the chunks.
@@ -130,8 +135,15 @@ public final class Archiver {
             ChunkWriter current = writerFor(term);
             return current != null && write(current, isLast);
         });
-        source.foundLosses(timelines.uncommittedLosses());
+        report(term);
         return true;
+    }
+
+    private void report(long term) {
+        source.foundLosses(timelines.uncommittedLosses());
+        if (source.leadingTerm() == term) {
+            source.limitWait(timelines.suspectsRollback() ? FIRST_VERDICT_MILLIS : 0);
+        }
     }
 
     /// Returns null while the leader watches for another writer.
@@ -154,6 +166,8 @@ public final class Archiver {
             }
             return null;
         }
+        // the first round may be long, and clients need not wait for it
+        report(term);
         current = new ChunkWriter(claim, source, times, environment);
         LOG.info("writing the backup to {}, after entry {}", current.claim().files().location(), current.archived().index());
         lastMarkMillis = 0;

@@ -31,6 +31,7 @@ final class TimelineChoice {
     /// The first term in which this process has known a leader; 0 until then.
     private long firstLedTerm;
     private @Nullable Watch watch;
+    private boolean suspectsRollback;
     private long reviewedMillis;
     private volatile @Nullable ArchivedTimeline rival;
 
@@ -47,6 +48,11 @@ final class TimelineChoice {
     /// The losses of a rollback that the store does not know yet, because no branch could be made.
     List<LostChanges> uncommittedLosses() {
         return uncommittedLosses;
+    }
+
+    /// Whether the last claim waits to see if the writes that the store lacks are a second cluster's.
+    boolean suspectsRollback() {
+        return suspectsRollback;
     }
 
     /// The timeline that a second cluster writes, although this one has the right to the archive; null for none.
@@ -73,6 +79,7 @@ final class TimelineChoice {
     @Nullable
     ArchiveClaim claim(long term, long archivedMillis) throws IOException {
         rival = null;
+        suspectsRollback = false;
         Descent.requireQuorum(target, source);
         WriterWatch writers = watch != null && watch.term == term && !watch.isClaimed
                 ? watch.writers
@@ -110,7 +117,9 @@ final class TimelineChoice {
                 last == null || last.term() >= firstLedTerm, exclusion != null);
         Admission.Write admission;
         switch (new WriterRules(timeline, takeover).admit(self, sightings)) {
-            case Admission.Wait _ -> {
+            case Admission.Wait(Admission.Write ifQuiet) -> {
+                TimelineRules.Branching likely = descent.rules().branching(tree, tails, timeline, verdict, ifQuiet);
+                suspectsRollback = likely != null && !likely.losses().isEmpty();
                 return null;
             }
             case Admission.StayOut out -> throw exclude(term, out);

@@ -64,7 +64,8 @@ record WriterRules(ArchivedTimeline home, Takeover takeover) {
     record Claimant(@Nullable BranchCause branch, long lastMillis, boolean hasSeenWriter, boolean hasTakenOver) {}
 
     sealed interface Admission {
-        record Wait() implements Admission {}
+        /// @param ifQuiet the admission if no other cluster turns out to be running
+        record Wait(Write ifQuiet) implements Admission {}
 
         /// @param reason for the log
         record StayOut(String reason) implements Admission {}
@@ -93,11 +94,10 @@ record WriterRules(ArchivedTimeline home, Takeover takeover) {
                 return writtenBy(rival);
             }
         }
-        if (rivals.stream().anyMatch(rival -> rival.activity == Activity.RECENT)) {
-            return new Admission.Wait();
-        }
         Predicate<Sighting> isForeign = each -> isBeside(each) || isDisplaced(each.timeline);
-        return new Admission.Write(needsTimeline, all.stream().filter(isForeign).map(Sighting::timeline).collect(Collectors.toSet()));
+        Admission.Write write = new Admission.Write(needsTimeline,
+                all.stream().filter(isForeign).map(Sighting::timeline).collect(Collectors.toSet()));
+        return rivals.stream().anyMatch(rival -> rival.activity == Activity.RECENT) ? new Admission.Wait(write) : write;
     }
 
     /// For a leader that writes the home timeline. Returns null if it may continue.

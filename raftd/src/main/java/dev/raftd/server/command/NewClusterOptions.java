@@ -70,13 +70,7 @@ final class NewClusterOptions {
         if (target.bump().revisions() == 0 || !RealDisk.isDirectory(dir)) {
             return target;
         }
-        TargetDirectory knowing = target.knowing(SeenRevision.inDirectory(RealDisk.openReadOnly(dir)));
-        for (String name : new CopyDirectories(dir).names()) {
-            if (RealDisk.exists(dir.resolve(name).resolve("identity"))) {
-                knowing = knowing.knowing(SeenRevision.inDirectory(RealDisk.openReadOnly(dir.resolve(name))));
-            }
-        }
-        return knowing;
+        return target.knowing(SeenRevision.inDirectory(RealDisk.openReadOnly(dir))).knowing(SeenRevision.setAsideIn(dir));
     }
 
     private static Disk open(Path path, @Nullable Consumer<String> onSetAside) throws IOException {

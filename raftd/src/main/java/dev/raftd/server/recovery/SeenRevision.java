@@ -4,7 +4,9 @@ import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.storage.DataDirRewrite;
 import dev.raftd.server.storage.Disk;
+import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.storage.StorageException;
+import java.nio.file.Path;
 import java.util.List;
 
 /// A revision that clients may have seen, according to earlier data. Data that cannot be read is no evidence.
@@ -30,6 +32,17 @@ public record SeenRevision(long revision, String place, boolean isUnwritten) {
         } catch (RecoveryException | StorageException e) {
             return NONE;
         }
+    }
+
+    /// The highest of the data that was set aside in a data directory.
+    public static SeenRevision setAsideIn(Path dir) {
+        return RealDisk.names(dir).stream().filter(name -> name.startsWith("set-aside-") || name.startsWith("cluster-")).map(dir::resolve)
+                .filter(copy -> RealDisk.exists(copy.resolve("identity"))).map(copy -> inDirectory(RealDisk.openReadOnly(copy)))
+                .reduce(NONE, SeenRevision::max);
+    }
+
+    public SeenRevision max(SeenRevision other) {
+        return other.revision > revision ? other : this;
     }
 
     /// Counts only an archive that a cluster at one of these peer URLs has written.

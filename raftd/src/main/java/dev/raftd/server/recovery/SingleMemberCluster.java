@@ -9,6 +9,7 @@ import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.StorageException;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Converts a member's data directory so that the member forms a new single-member cluster, for `raftd etcd --force-new-cluster`.
@@ -21,10 +22,12 @@ public final class SingleMemberCluster {
 
     /// @param clusterId id of the new cluster
     /// @param time      the current time, for display
+    /// @param earlier   what the new cluster's revision must pass; not called if nothing has to be done
     /// @return the path of the former data; null if nothing had to be done, because this is already the only member
     /// @throws StorageException  NO_SPACE, NOT_WRITABLE, LOCKED, IO
     /// @throws RecoveryException UNUSABLE, NEWER_FORMAT, CORRUPT
-    public static @Nullable String make(Disk directory, long clusterId, String time) throws RecoveryException {
+    public static @Nullable String make(Disk directory, long clusterId, String time, Supplier<SeenRevision> earlier)
+            throws RecoveryException {
         Identity former;
         try (Survivor member = Survivor.open(directory.path(""), directory)) {
             former = member.identity();
@@ -32,8 +35,9 @@ public final class SingleMemberCluster {
                 return null;
             }
             // unusable data must fail before anything is moved
-            plan(member, directory, clusterId, time);
+            plan(member, directory, clusterId, time, SeenRevision.NONE);
         }
+        SeenRevision seen = earlier.get();
         try (DataDirRewrite rewrite = DataDirRewrite.lock(directory)) {
             if (former.equals(DataDir.identityOf(directory))) {
                 rewrite.beginReplacement("cluster-" + Identity.hex(former.clusterId()));
@@ -41,20 +45,20 @@ public final class SingleMemberCluster {
         } catch (IOException e) {
             throw StorageException.of(e, "cannot write to " + directory.path(""));
         }
-        return finish(directory, clusterId, time);
+        return finish(directory, clusterId, time, seen);
     }
 
     /// Completes a conversion that has begun.
     ///
     /// @return the path of the former data; null if no conversion has begun
-    public static @Nullable String finish(Disk directory, long clusterId, String time) throws RecoveryException {
+    public static @Nullable String finish(Disk directory, long clusterId, String time, SeenRevision seen) throws RecoveryException {
         try (DataDirRewrite rewrite = DataDirRewrite.lock(directory)) {
             String kept = DataDirRewrite.pendingReplacement(directory);
             if (kept == null) {
                 return null;
             }
             try (Survivor member = Survivor.open(directory.path(kept), rewrite.keepFormer(kept))) {
-                ClusterRecovery.RecoveryPlan plan = plan(member, directory, clusterId, time);
+                ClusterRecovery.RecoveryPlan plan = plan(member, directory, clusterId, time, seen);
                 NewCluster.write(rewrite, directory, plan.seed(), plan.report(), _ -> {});
             }
             // only this note connects the --id of a repaired member that has moved with its data
@@ -70,12 +74,18 @@ public final class SingleMemberCluster {
         }
     }
 
-    private static ClusterRecovery.RecoveryPlan plan(Survivor member, Disk directory, long clusterId, String time)
+    private static ClusterRecovery.RecoveryPlan plan(Survivor member, Disk directory, long clusterId, String time, SeenRevision seen)
             throws RecoveryException {
         TargetDirectory target = new TargetDirectory(directory.path(""), () -> directory,
                 Founders.alone(new Identity(member.id(), clusterId), null), TargetDirectory.RevisionBump.DEFAULT, time);
         // the operator accepts that the other members' logs are ignored, and that the former cluster may still be running
-        return ClusterRecovery.plan(List.of(member), member, new ClusterRecovery.Consent(false, true, true), target);
+        ClusterRecovery.Consent consent = new ClusterRecovery.Consent(false, true, true);
+        ClusterRecovery.RecoveryPlan plan = ClusterRecovery.plan(List.of(member), member, consent, target);
+        long base = plan.seed().state().revision() - target.bump().revisions();
+        // no other member has to take the same step, so it may grow unasked
+        return seen.isPassed(base, target.bump().revisions())
+                ? plan
+                : ClusterRecovery.plan(List.of(member), member, consent, target.bumpedBeyond(seen.revision() - base));
     }
 
     /// Whether the member is the only one of its cluster, so that [#make] does nothing.

@@ -51,7 +51,7 @@ public record TargetDirectory(String path, DirectoryOpener opener, Founders foun
     }
 
     public TargetDirectory knowing(SeenRevision other) {
-        return new TargetDirectory(path, opener, founders, bump, time, other.revision() > seen.revision() ? other : seen);
+        return new TargetDirectory(path, opener, founders, bump, time, seen.max(other));
     }
 
     /// This target, if a store at the revision would pass all that clients have seen. Each member restores by itself, and all must take the

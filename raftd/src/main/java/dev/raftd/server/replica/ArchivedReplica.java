@@ -127,6 +127,18 @@ public record ArchivedReplica(long clusterId, Replica replica, Recovery.Recovere
     }
 
     @Override
+    public void beginWait(long millis) {
+        replica.processor.archiveWait.begin(millis);
+    }
+
+    @Override
+    public void limitWait(long millis) {
+        if (replica.processor.archiveWait.isOn()) {
+            replica.runOnLoop(() -> replica.processor.archiveWait.limit(millis));
+        }
+    }
+
+    @Override
     public Set<Long> directoryIds() {
         return peers.directoryIds();
     }
@@ -140,7 +152,7 @@ public record ArchivedReplica(long clusterId, Replica replica, Recovery.Recovere
     @Override
     public boolean awaitCommitted() {
         CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
-        replica.requests().read(false, result -> {
+        replica.requests.readWithQuorum(result -> {
             if (result instanceof Result.Ok<StoreView>(StoreView view)) {
                 view.close();
             }

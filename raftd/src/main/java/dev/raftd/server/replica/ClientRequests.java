@@ -125,6 +125,10 @@ final class ClientRequests implements Requests {
 
     private void propose(Requester requester, Command command, @Nullable RequestId requestId, @Nullable Consumer<EntryId> appended,
             Reply<CommandResult> reply) {
+        if (processor.archiveWait.isOn()) {
+            afterArchiveWait(reply, () -> propose(requester, command, requestId, appended, reply));
+            return;
+        }
         if (refused(reply)) {
             return;
         }
@@ -221,18 +225,34 @@ final class ClientRequests implements Requests {
 
     @Override
     public void read(boolean serializable, Reply<StoreView> reply) {
-        if (serializable ? refusedForRescue(reply) : refused(reply)) {
-            return;
-        }
         if (serializable) {
-            counters.reads.increment();
-            reply.ok(processor.view().reader().get());
-            return;
+            if (!refusedForRescue(reply)) {
+                counters.reads.increment();
+                reply.ok(processor.view().reader().get());
+            }
+        } else if (processor.archiveWait.isOn()) {
+            afterArchiveWait(reply, () -> read(false, reply));
+        } else {
+            readWithQuorum(reply);
         }
-        Reply<StoreView> admitted = limiter.admitRead(reply);
+    }
+
+    /// Does not wait for the archive.
+    void readWithQuorum(Reply<StoreView> reply) {
+        Reply<StoreView> admitted = refused(reply) ? null : limiter.admitRead(reply);
         if (admitted != null) {
             offer(new Event.LoopAction(raft -> processor.read(admitted)), admitted);
         }
+    }
+
+    private void afterArchiveWait(Reply<?> reply, Runnable request) {
+        readWithQuorum(reply.after((StoreView view) -> {
+            view.close();
+            if (leader() != 0 && leader() != self) {
+                processor.archiveWait.limit(0);
+            }
+            processor.archiveWait.then(request);
+        }));
     }
 
     @Override
@@ -266,6 +286,10 @@ final class ClientRequests implements Requests {
     }
 
     private void ownLease(long id, boolean renew, Reply<@Nullable LeaseTime> reply) {
+        if (processor.archiveWait.isOn()) {
+            afterArchiveWait(reply, () -> ownLease(id, renew, reply));
+            return;
+        }
         if (refused(reply) || refusedAfterRollback(reply)) {
             return;
         }

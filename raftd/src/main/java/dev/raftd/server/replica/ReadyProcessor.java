@@ -91,6 +91,7 @@ final class ReadyProcessor implements ReadyHandler {
     private final LevelNegotiation levels;
     private final LeaseKeeper leaseKeeper;
     final StoreUpkeep upkeep;
+    final ArchiveWait archiveWait;
     private final Handover handover;
     private final Applier applier;
     private final ClusterEvents events;
@@ -134,6 +135,7 @@ final class ReadyProcessor implements ReadyHandler {
         events = new ClusterEvents(self, raft.logState().committed(), LoggerFactory.getLogger(ClusterEvents.class)::info);
         leaseKeeper = new LeaseKeeper(this, leases);
         upkeep = new StoreUpkeep(this, parts, applier);
+        archiveWait = new ArchiveWait(config.timing().tickMillis());
         handover = new Handover(this, config, raft);
         this.bootstrapPeerUrls = bootstrapPeerUrls;
         // not through the applier, whose listeners may not be complete yet
@@ -288,7 +290,7 @@ final class ReadyProcessor implements ReadyHandler {
 
     /// Whether this member may compact the store and end leases by itself.
     boolean mayChangeData() {
-        return isOpen() && !conditions.has(Effects.ROLLED_BACK);
+        return isOpen() && !archiveWait.isOn() && !conditions.has(Effects.ROLLED_BACK);
     }
 
     long deadline() {
@@ -357,6 +359,7 @@ final class ReadyProcessor implements ReadyHandler {
             reads.cannotCatchUp(Failure.notApplied(ErrorCode.NO_SPACE,
                     "the disk of " + MemberIds.member(self) + " is full, so it cannot store the entries that the read depends on"));
         }
+        archiveWait.ticked(view.leads() && isOpen());
         changes.ticked(now);
         transfers.ticked(now);
         storage.backups.ticked(view, applier.term(), now);

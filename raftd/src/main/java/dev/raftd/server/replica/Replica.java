@@ -424,6 +424,13 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
             LockSupport.unpark(loop);
             return true;
         }
+        if (message.type() == MessageType.MSG_READ_INDEX && processor.archiveWait.isOn() && processor.view().leads()) {
+            return onLoop(_ -> processor.archiveWait.then(() -> deliver(message)));
+        }
+        return deliver(message);
+    }
+
+    private boolean deliver(Message message) {
         // the followers do not know of that rollback, so the leader must not serve their clients
         if ((message.type() == MessageType.MSG_PROP || message.type() == MessageType.MSG_READ_INDEX)
                 && processor.upkeep.hasUnstoredLoss()) {

@@ -38,6 +38,10 @@ final class BackupClients {
         return member.turns.store().ancestry().losses().stream().filter(loss -> !loss.isPassed()).toList();
     }
 
+    long answers() {
+        return acknowledgedWrites + servedReads;
+    }
+
     void run() {
         // a member opens its client port after the replay of its log
         List<RepairMember> serving = world.running().stream().filter(member -> member.replica.recovered().isDone()).toList();

@@ -16,6 +16,7 @@ import dev.raftd.server.recovery.ArchiveComparison.Newer;
 import dev.raftd.server.recovery.Founders;
 import dev.raftd.server.recovery.Founders.Founder;
 import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.recovery.SeenRevision;
 import dev.raftd.server.recovery.SingleMemberCluster;
 import dev.raftd.server.recovery.TargetDirectory;
 import dev.raftd.server.repair.KeptCopies;
@@ -47,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 /// | `KEPT` | only the cluster's own past is deleted, and only after the retention period |
 /// | `NO_FOUNDING` | no member founds a cluster beside an archive, unless an operator asks for it |
 /// | `ALARM` | a rollback, and nothing else, raises the alarm, which survives restarts and elections |
-/// | `REFUSES` | a member that knows of an unaccepted rollback acknowledges no write, and answers no linearizable read |
+/// | `REFUSES` | after an unaccepted rollback that the store or a readable archive shows, no write or linearizable read succeeds |
 /// | `SERVES` | an archive that cannot be read never stops a cluster that has its data |
 /// | `NEW_REVISIONS` | after an accepted rollback or a restore, the revision and the compaction pass all that clients have seen |
 /// | `BACKUP_RESUMES` | once the faults end, the backup works again without a command |
@@ -220,7 +221,7 @@ public final class BackupSimulation {
 
     private void restartWithoutArchive() {
         recover();
-        backup.fault = SimTarget.TargetFault.DOWN;
+        backup.fault = random.percent(70) ? SimTarget.TargetFault.DOWN : SimTarget.TargetFault.STALLS;
         world.machines.forEach(RepairMachine::restart);
         pass(random.between(0, 20 * SECOND));
         long writes = clients.acknowledgedWrites;
@@ -305,7 +306,7 @@ public final class BackupSimulation {
         Newer newer;
         try {
             newer = rules.compare(survivor.disk().copy());
-            SingleMemberCluster.make(survivor.disk(), clusterId, "");
+            SingleMemberCluster.make(survivor.disk(), clusterId, "", () -> SeenRevision.NONE);
         } catch (RecoveryException e) {
             throw new AssertionError(e);
         }
@@ -417,8 +418,16 @@ public final class BackupSimulation {
     private void rollBack(VolumeCopies copy) {
         long superseding = writtenTimeline;
         attach(copy);
-        disturb();
+        long answers = clients.answers();
+        boolean isReadable = world.levelMax == FormatLevel.NEWEST && random.percent(40);
+        if (!isReadable) {
+            disturb();
+        }
         settle();
+        if (isReadable && isRolledBack()) {
+            check(clients.answers() == answers, "REFUSES", "a rolled-back cluster has served clients before it read its archive");
+            world.coverage.hit("rollback found before the first answer");
+        }
         world.machines.forEach(RepairMachine::restart);
         settle();
         Tenure last = copy.ancestry.tenures().isEmpty() ? null : copy.ancestry.tenures().getLast();

@@ -12,6 +12,7 @@ import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.LostDataException;
 import dev.raftd.server.process.UnavailableException;
 import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.recovery.SeenRevision;
 import dev.raftd.server.recovery.SingleMemberCluster;
 import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairAnswer;
@@ -21,8 +22,8 @@ import dev.raftd.server.settings.DerivedIds;
 import dev.raftd.server.startup.ImportRules;
 import dev.raftd.server.startup.SelfRepair;
 import dev.raftd.server.startup.StartHost;
-import dev.raftd.server.startup.StartPlan.Wait;
 import dev.raftd.server.startup.StartPlan;
+import dev.raftd.server.startup.StartPlan.Wait;
 import dev.raftd.server.startup.StartRun;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Disk;
@@ -186,8 +187,8 @@ final class SimHost implements StartHost, StartHost.Attempt {
     public void forceNewCluster(boolean hasBegun) throws RecoveryException {
         world.coverage.hit(hasBegun ? "forced cluster completed" : "cluster forced");
         var _ = hasBegun
-                ? SingleMemberCluster.finish(machine.disk(), world.clusterId(), "")
-                : SingleMemberCluster.make(machine.disk(), world.clusterId(), "");
+                ? SingleMemberCluster.finish(machine.disk(), world.clusterId(), "", SeenRevision.NONE)
+                : SingleMemberCluster.make(machine.disk(), world.clusterId(), "", () -> SeenRevision.NONE);
     }
 
     @Override

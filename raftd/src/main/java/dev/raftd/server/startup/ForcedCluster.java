@@ -1,10 +1,12 @@
 package dev.raftd.server.startup;
 
+import dev.raftd.server.archive.ArchiveProbe;
 import dev.raftd.server.archive.ArchiveSettings;
 import dev.raftd.server.archive.ArchiveTarget;
 import dev.raftd.server.recovery.ArchiveComparison;
 import dev.raftd.server.recovery.Founders;
 import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.recovery.SeenRevision;
 import dev.raftd.server.recovery.SingleMemberCluster;
 import dev.raftd.server.recovery.Survivor;
 import dev.raftd.server.recovery.TargetDirectory;
@@ -17,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Carries out `--force-new-cluster` on a real data directory.
-record ForcedCluster(Path dir) {
+record ForcedCluster(Path dir, @Nullable ArchiveSettings archive) {
     private static final Logger LOG = LoggerFactory.getLogger(ForcedCluster.class);
 
     boolean hasUnfinishedSwap() {
@@ -30,22 +32,27 @@ record ForcedCluster(Path dir) {
             SingleMemberCluster.finishBeside(RealDisk.open(Objects.requireNonNull(dir.getParent())), String.valueOf(dir.getFileName()),
                     RealDisk.exists(dir.resolve("identity")));
         } else {
-            log(SingleMemberCluster.finish(RealDisk.open(dir), Founders.newClusterId(), TargetDirectory.now()));
+            log(SingleMemberCluster.finish(RealDisk.open(dir), Founders.newClusterId(), TargetDirectory.now(), earlierRevision()));
         }
     }
 
-    void make(@Nullable ArchiveSettings archive) throws RecoveryException {
+    void make() throws RecoveryException {
         if (archive != null) {
             compareWith(archive.target());
         }
-        log(SingleMemberCluster.make(RealDisk.open(dir), Founders.newClusterId(), TargetDirectory.now()));
+        log(SingleMemberCluster.make(RealDisk.open(dir), Founders.newClusterId(), TargetDirectory.now(), this::earlierRevision));
+    }
+
+    private SeenRevision earlierRevision() {
+        long archived = archive == null ? 0 : ArchiveProbe.probe(archive.target()).sites().lastRevision();
+        return SeenRevision.setAsideIn(dir).max(new SeenRevision(archived, "the archive", false));
     }
 
     /// Only warns: scripts rely on the flag, and the archive keeps the writes that the log lacks.
-    private void compareWith(ArchiveTarget archive) throws RecoveryException {
+    private void compareWith(ArchiveTarget target) throws RecoveryException {
         try (Survivor member = Survivor.open(dir.toString(), RealDisk.openReadOnly(dir))) {
             if (member.isUsable() && !SingleMemberCluster.isAlone(member)) {
-                ArchiveComparison comparison = ArchiveComparison.of(member, false, archive);
+                ArchiveComparison comparison = ArchiveComparison.of(member, false, target);
                 LOG.warn("--force-new-cluster: {}{}", comparison.text(), comparison.mayLoseWrites()
                         ? "; the new cluster may lack acknowledged writes; " + ArchiveComparison.next(comparison, "")
                         : "");

@@ -126,7 +126,7 @@ public final class RealHost implements StartHost {
         boolean mayBeMisplaced = options.hasDefaultDirectory && config.cluster().named() != null && !RealDisk.exists(dir);
         Path misplaced = Stream.of("null", "~", ".etcd").map(name -> Path.of(name).toAbsolutePath())
                 .filter(other -> mayBeMisplaced && RealDisk.exists(other.resolve("identity"))).findFirst().orElse(null);
-        return new Surroundings(misplaced, new ForcedCluster(dir).hasUnfinishedSwap(),
+        return new Surroundings(misplaced, new ForcedCluster(dir, config.backup()).hasUnfinishedSwap(),
                 EtcdDataDir.describe(dir, options.walDir, restoreOptions()));
     }
 
@@ -242,11 +242,11 @@ public final class RealHost implements StartHost {
     @Override
     public void forceNewCluster(boolean hasBegun) throws UsageException, RecoveryException {
         if (hasBegun) {
-            new ForcedCluster(dir).finish();
+            new ForcedCluster(dir, config.backup()).finish();
         } else {
             // an invalid setting must fail before the cluster is replaced
             addresses.requireCertificates();
-            new ForcedCluster(dir).make(config.backup());
+            new ForcedCluster(dir, config.backup()).make();
         }
     }
 

@@ -60,6 +60,7 @@ class RepairMutantTest {
             Map.entry("overlooksASibling", new Expected("ALARM", 2)),
             Map.entry("writesAfterARollback", new Expected("REFUSES", 2)),
             Map.entry("readsAfterARollback", new Expected("REFUSES", 2)),
+            Map.entry("servesBeforeItReadsTheArchive", new Expected("REFUSES", 1)),
             Map.entry("foundsBesideItsArchive", new Expected("NO_FOUNDING", 29)),
             Map.entry("takesAnOutageForARollback", new Expected("SERVES", 1)),
             Map.entry("reusesRevisionsAfterARollback", new Expected("NEW_REVISIONS", 2)),

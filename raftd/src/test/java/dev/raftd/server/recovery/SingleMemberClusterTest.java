@@ -20,6 +20,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class SingleMemberClusterTest {
     private static final String KEPT = "cluster-000000000000002a";
@@ -29,7 +31,7 @@ final class SingleMemberClusterTest {
     }
 
     private static @Nullable String force(Disk data) throws RecoveryException {
-        return SingleMemberCluster.make(data, 77, "2026-01-01T00:00:00Z");
+        return SingleMemberCluster.make(data, 77, "2026-01-01T00:00:00Z", () -> SeenRevision.NONE);
     }
 
     private static KvStore store(Disk data) throws RecoveryException {
@@ -61,6 +63,14 @@ final class SingleMemberClusterTest {
         assertConverted(data);
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, 1000000003", "5000, 1000000003", "1000000010, 2000000003"})
+    void theRevisionPassesEarlierData(long seen, long expected) throws Exception {
+        SimDisk data = member();
+        SingleMemberCluster.make(data, 77, "now", () -> new SeenRevision(seen, "earlier data", false));
+        assertThat(store(data).revision()).isEqualTo(expected);
+    }
+
     @Test
     void aCrashLeavesTheFormerClusterOrOneThatTheNextStartCompletes() throws Exception {
         SimDisk counted = member().copy();
@@ -71,7 +81,7 @@ final class SingleMemberClusterTest {
                 SimDisk disk = member().copy().crashAt(at);
                 assertThatThrownBy(() -> force(disk)).isInstanceOf(SimDisk.Crash.class);
                 SimDisk after = seed == 0 ? disk.killProcess() : disk.crash(new SplittableRandom(4 * at + seed));
-                if (SingleMemberCluster.finish(after, 77, "now") != null) {
+                if (SingleMemberCluster.finish(after, 77, "now", SeenRevision.NONE) != null) {
                     completed++;
                 } else if (new Identity(1, TestDirectory.CLUSTER).equals(DataDir.identityOf(after))) {
                     assertThat(store(after).hash()).isEqualTo(store(member()).hash());

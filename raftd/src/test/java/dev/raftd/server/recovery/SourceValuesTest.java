@@ -57,7 +57,7 @@ final class SourceValuesTest {
     /// A directory with the file `backup`.
     private static SimDisk backup() throws RecoveryException {
         SimDisk data = member();
-        SingleMemberCluster.make(data, 76, "now");
+        SingleMemberCluster.make(data, 76, "now", () -> SeenRevision.NONE);
         SimDisk disk = new SimDisk();
         disk.replace("backup", data.subdirectory("snap").contents().values().iterator().next());
         return disk;
@@ -68,7 +68,7 @@ final class SourceValuesTest {
         SimDisk data = member();
         data.subdirectory("snap").replace("index", new byte[]{1});
         assertValuesStayOnDisk(data);
-        SingleMemberCluster.make(data, 77, "now");
+        SingleMemberCluster.make(data, 77, "now", () -> SeenRevision.NONE);
         assertValuesStayOnDisk(data);
         assertThat(data.subdirectory("snap").contents()).hasSize(1).doesNotContainKey("index");
     }
