@@ -19,7 +19,8 @@ class BackupSimulationTest {
                 "returned after a second cluster",
                 "deleted: snap", "deleted: chunk", "revert served", "revert refused", "start: JOIN", "target: DOWN", "target: STALLS",
                 "target: FULL", "target: LOSES_ANSWERS", "write refused after a rollback", "read refused after a rollback",
-                "rollback accepted", "restore asks for the timeline", "empty volume beside its archive", "served without the archive");
+                "rollback accepted", "restore asks for the timeline", "empty volume beside its archive", "served without the archive",
+                "rollback found before the first answer");
     }
 
     @Test

@@ -14,7 +14,7 @@ class LifeCycleSimulationTest {
     @Test
     @Tag("random")
     void noSeedViolatesAnInvariantAndAllSituationsOccur() throws InterruptedException {
-        SeedRun.Summary summary = new SeedRun(1, SEEDS, LifeCycleSimulation::run, () -> true, _ -> {}).run(2);
+        SeedRun.Summary summary = new SeedRun(25, SEEDS, LifeCycleSimulation::run, () -> true, _ -> {}).run(2);
         assertThat(summary.violations()).extracting(result -> "seed " + result.seed() + ": " + result.violation()).isEmpty();
         assertThat(summary.coverage()).containsKeys("start: FOUND", "start: JOIN", "start: CONTINUE", "import", "cluster forced",
                 "forced cluster completed", "start fails: data_missing", "start fails: corrupt", "start fails: other_member",
@@ -27,9 +27,11 @@ class LifeCycleSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {582966366101L, 582966366141L})
+    @ValueSource(longs = {657, 833})
     void aRepairedMemberThatHasMovedSurvivesACrashWhileItForcesANewCluster(long seed) {
-        assertThat(LifeCycleSimulation.run(seed).violation()).isNull();
+        SimulationResult result = LifeCycleSimulation.run(seed);
+        assertThat(result.violation()).isNull();
+        assertThat(result.coverage()).containsKey("cluster forced");
     }
 
     @Test
