@@ -8,6 +8,7 @@ import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.repair.CopyStatus;
 import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.storage.DataDir;
+import dev.raftd.server.storage.DataDirRewrite;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.RealDisk;
 import java.io.Closeable;
@@ -23,8 +24,7 @@ import java.util.stream.Stream;
 final class CopyDirectories {
     /// A copy is renamed first, so that an interrupted deletion leaves nothing that looks like a complete data directory.
     private static final String DELETING = ".deleting-";
-    private static final Pattern NAME = Pattern
-            .compile("set-aside-.+|cluster-[0-9a-f]{16}.*|member|(member|wal)\\.etcd|" + Pattern.quote(DELETING) + ".+");
+    private static final Pattern OTHER_NAME = Pattern.compile("member|(member|wal)\\.etcd|" + Pattern.quote(DELETING) + ".+");
 
     private final Path dir;
 
@@ -33,7 +33,7 @@ final class CopyDirectories {
     }
 
     List<String> names() {
-        return RealDisk.names(dir).stream().filter(NAME.asMatchPredicate())
+        return RealDisk.names(dir).stream().filter(name -> DataDirRewrite.isCopyName(name) || OTHER_NAME.matcher(name).matches())
                 .filter(name -> RealDisk.isDirectory(dir.resolve(name)) && !RealDisk.isSymbolicLink(dir.resolve(name))).toList();
     }
 

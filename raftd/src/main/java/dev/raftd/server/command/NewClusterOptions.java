@@ -100,7 +100,7 @@ final class NewClusterOptions {
             // file systems and volume drivers create lost+found and hidden entries
             boolean isExpected = DataDirRewrite.isOwnName(name) || name.equals("lost+found") || name.startsWith(".")
                     || name.equals(SELF_SIGNED) || name.startsWith(FoundersOrigin.FILE)
-                    || name.matches("cluster-[0-9a-f]{16}.*") || sources.stream().anyMatch(source -> source.startsWith(entry));
+                    || sources.stream().anyMatch(source -> source.startsWith(entry));
             if (!isExpected) {
                 throw RecoveryException
                         .exists("--data-dir: " + path + " is not empty: it contains '" + name + "'; use a new path or an empty directory");

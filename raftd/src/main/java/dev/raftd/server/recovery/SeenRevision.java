@@ -36,7 +36,7 @@ public record SeenRevision(long revision, String place, boolean isUnwritten) {
 
     /// The highest of the data that was set aside in a data directory.
     public static SeenRevision setAsideIn(Path dir) {
-        return RealDisk.names(dir).stream().filter(name -> name.startsWith("set-aside-") || name.startsWith("cluster-")).map(dir::resolve)
+        return RealDisk.names(dir).stream().filter(DataDirRewrite::isCopyName).map(dir::resolve)
                 .filter(copy -> RealDisk.exists(copy.resolve("identity"))).map(copy -> inDirectory(RealDisk.openReadOnly(copy)))
                 .reduce(NONE, SeenRevision::max);
     }

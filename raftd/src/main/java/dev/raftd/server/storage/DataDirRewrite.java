@@ -46,7 +46,12 @@ public final class DataDirRewrite implements AutoCloseable {
     /// Whether raftd creates a file or subdirectory with this name in a data directory.
     public static boolean isOwnName(String name) {
         return isMemberFile(name) || DIRECTORIES.contains(name) || name.equals(DataDir.LOCK) || name.startsWith(UNFINISHED)
-                || RepairFiles.isRepairName(name);
+                || RepairFiles.isRepairName(name) || isCopyName(name);
+    }
+
+    /// Whether a subdirectory with this name keeps a member's former data, which was set aside or replaced by a new cluster.
+    public static boolean isCopyName(String name) {
+        return name.matches("set-aside-.+|cluster-[0-9a-f]{16}.*");
     }
 
     private static boolean isMemberFile(String name) {
