@@ -79,26 +79,26 @@
     <!-- faults that DiagnosisRate measures 'raftctl why' with: 'quick', 'most', 'all', or texts that their names contain -->
     <diagnosis>most</diagnosis>
 
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <grpc.version>1.85.1</grpc.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <grpc.version>1.86.0</grpc.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <jose4j.version>0.9.7</jose4j.version>
-    <jetcd.version>0.8.6</jetcd.version>
+    <jetcd.version>0.8.7</jetcd.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- jackson-annotations has no patch number -->
     <jackson.release>2.23</jackson.release>
-    <jackson.version>${jackson.release}.0</jackson.version>
+    <jackson.version>${jackson.release}.1</jackson.version>
     <jdeb.version>1.15</jdeb.version>
     <jib.version>0.28.1</jib.version>
-    <jline.version>4.6.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <!-- After a change, write json-rules.txt again with .ci/kubernetes-json-rules. -->
     <kubernetes-proto.version>27.0.1</kubernetes-proto.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <minio.version>9.0.4</minio.version>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.4</nullaway.version>
@@ -106,7 +106,7 @@
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <!-- Tests must not reach a developer's own cluster, and their JVMs have their own options. -->
@@ -176,8 +176,8 @@
     <testOutputDirectory>${project.basedir}/${output.dir}/test-classes</testOutputDirectory>
     <pluginManagement>
       <plugins>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.4.1</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version>
           <configuration><outputDirectory>${output.dir}</outputDirectory></configuration>
@@ -196,15 +196,15 @@
           </execution></executions>
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version></plugin>
-        <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>3.10.3</version></plugin>
+        <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>5.1.14</version></plugin>
         <plugin>
-          <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version>
+          <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version>
           <executions><execution>
             <!-- the 'bench' profile of a module binds this to a phase -->
             <id>bench</id><phase>none</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <executable>java</executable>
+              <executable>${java.home}/bin/java</executable>
               <classpathScope>test</classpathScope>
               <commandlineArgs>${jvm.access} -cp %classpath org.openjdk.jmh.Main ${bench}</commandlineArgs>
             </configuration>
@@ -214,6 +214,7 @@
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
           <configuration>
             <fork>true</fork>
+            <executable>${java.home}/bin/javac</executable>
             <proc>none</proc>
             <parameters>true</parameters>
             <compilerArgs>
@@ -228,7 +229,7 @@
           </executions>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version>
           <configuration>
             <properties><configurationParameters>${test.timeouts}</configurationParameters></properties>
             <forkedProcessTimeoutInSeconds>${test.jvmSeconds}</forkedProcessTimeoutInSeconds>
@@ -251,7 +252,7 @@
         </plugin>
         <plugin>
           <!-- Runs the *IT classes, which test the programs of the distribution. -->
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.7.0</version>
           <configuration>
             <properties><configurationParameters>${test.timeouts}</configurationParameters></properties>
             <forkedProcessTimeoutInSeconds>${test.jvmSeconds}</forkedProcessTimeoutInSeconds>
@@ -294,11 +295,19 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.6.3</version>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.8.0</version>
         <executions><execution>
-          <id>one-version</id>
+          <id>versions</id>
           <goals><goal>enforce</goal></goals>
           <configuration><rules>
+            <requireMavenVersion>
+              <version>[3.10,)</version>
+              <message>This is Maven ${maven.version}; install Maven 3.10 or newer.</message>
+            </requireMavenVersion>
+            <requireJavaVersion>
+              <version>[${jdk.minimum},)</version>
+              <message>Maven runs on Java ${java.version}; set JAVA_HOME to a JDK ${jdk.minimum} or newer.</message>
+            </requireJavaVersion>
             <dependencyConvergence/>
             <!-- Convergence compares neither the artifacts of one library nor the modules, which share lib/. -->
             <bannedDependencies>
@@ -310,42 +319,6 @@
               </includes>
             </bannedDependencies>
           </rules></configuration>
-        </execution></executions>
-      </plugin>
-      <!-- Finds the JDKs in 'validate', so that 'require-jdk' can report a missing one in one sentence. Selects one in 'initialize'. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-toolchains-plugin</artifactId><version>3.3.0</version>
-        <executions>
-          <execution>
-            <id>look-for-jdks</id><phase>validate</phase><inherited>false</inherited>
-            <goals><goal>generate-jdk-toolchains-xml</goal></goals>
-            <configuration><file>${project.build.directory}/jdks.xml</file></configuration>
-          </execution>
-          <execution>
-            <id>select-jdk</id><phase>initialize</phase>
-            <goals><goal>select-jdk-toolchain</goal></goals>
-            <configuration>
-              <version>[${jdk.minimum},)</version>
-              <!-- Prefers the JDK that runs Maven, then the newest one with long-term support. -->
-              <comparator>current,lts,version,vendor</comparator>
-              <!-- Selects a toolchain even if Maven runs on the right JDK. Otherwise, 'java' would be the first one on the PATH. -->
-              <useJdk>Never</useJdk>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
-        <executions><execution>
-          <id>require-jdk</id><phase>validate</phase><inherited>false</inherited>
-          <goals><goal>run</goal></goals>
-          <configuration><target>
-            <loadfile property="jdks.discovered" srcFile="${project.build.directory}/jdks.xml"/>
-            <loadfile property="jdks.configured" srcFile="${user.home}/.m2/toolchains.xml" failonerror="false" quiet="true"/>
-            <fail message="No JDK ${jdk.minimum} or newer found: install one where Maven looks (JAVA_HOME, /usr/lib/jvm, ~/.jdks, ~/.sdkman); whatever Java runs Maven is fine.">
-              <condition><not><matches pattern="&lt;version&gt;(25\.0\.([3-9]|[1-9][0-9])|25\.[1-9]|2[6-9]|[3-9][0-9])" string="${jdks.discovered}${jdks.configured}"/></not></condition>
-            </fail>
-          </target></configuration>
         </execution></executions>
       </plugin>
       <plugin>
@@ -364,20 +337,14 @@
         </execution></executions>
       </plugin>
       <plugin>
-        <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
+        <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.12.0</version>
         <configuration>
           <!-- the index of clean files does not detect changes of eclipse.xml -->
           <upToDateChecking><enabled>false</enabled></upToDateChecking>
           <java>
             <includes><include>src/*/java/**/*.java</include><include>src/dist/*.java</include></includes>
             <eclipse><file>${top.dir}/.mvn/format/eclipse.xml</file></eclipse>
-            <!-- Removes an import if no later line contains its name. Ignores package-info files, which use their imports in earlier lines.
-                 Spotless' own step fails on unnamed variables when Maven runs on an older JDK. -->
-            <replaceRegex>
-              <name>unused imports</name>
-              <searchRegex>(?m)^import (?:static )?[\w.]+\.(\w+);\n(?=[\s\S]*?\b(?:class|interface|enum|record)\b)(?![\s\S]*?\b\1\b)()</searchRegex>
-              <replacement>$2</replacement>
-            </replaceRegex>
+            <removeUnusedImports/>
             <trimTrailingWhitespace/>
             <endWithNewline/>
           </java>
@@ -409,7 +376,7 @@
             <goals><goal>exec</goal></goals>
             <configuration>
               <async>true</async>
-              <executable>java</executable>
+              <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>${jvm.short}</argument>
                 <argument>${top.dir}/raftctl/src/dist/Assemble.java</argument>
@@ -504,7 +471,7 @@
         </plugin>
         <plugin>
           <!-- Programs that the build runs from their source are also compiled with the tests, so that Error Prone checks them. -->
-          <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.6.1</version>
+          <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.9.1</version>
           <executions><execution>
             <id>build-programs</id>
             <goals><goal>add-test-source</goal></goals>
@@ -531,8 +498,9 @@
             <failOnWarning>true</failOnWarning>
             <compilerArgs combine.children="append">
               <!-- Disabled warnings: processing, because no annotation processor handles our annotations; classfile, because libraries use
-                   optional annotations; path, because raftd.jar's manifest refers to jars that are next to it only in the distribution -->
-              <arg>-Xlint:all,-processing,-classfile,-path</arg>
+                   optional annotations; path, because raftd.jar's manifest refers to jars that are next to it only in the distribution;
+                   serial, because the classes that protoc generates cause it -->
+              <arg>-Xlint:all,-processing,-classfile,-path,-serial</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>

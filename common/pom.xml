@@ -12,7 +12,7 @@
   <description>The Raft core, its lab, and the types raftd and raftctl share</description>
 
   <properties>
-    <japicmp.version>0.27.0</japicmp.version>
+    <japicmp.version>1.1.0</japicmp.version>
   </properties>
 
   <dependencies>
@@ -35,7 +35,7 @@
           <goals><goal>generate-test</goal></goals>
           <configuration>
             <skip>${maven.test.skip}</skip>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protoc>${protobuf.version}</protoc>
             <cleanOutputDirectories>true</cleanOutputDirectories>
             <sourceDirectories><sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory></sourceDirectories>
           </configuration>
@@ -48,7 +48,7 @@
           <id>compatible-classes</id><phase>process-classes</phase>
           <goals><goal>exec</goal></goals>
           <configuration>
-            <executable>java</executable>
+            <executable>${java.home}/bin/java</executable>
             <arguments>
               <argument>-XX:TieredStopAtLevel=1</argument>
               <argument>${project.basedir}/src/build/java/CompatibleClasses.java</argument>
@@ -58,11 +58,11 @@
         </execution></executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.3.1</version>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.5.0</version>
         <executions><execution><id>sources</id><phase>${packages.phase}</phase><goals><goal>jar-no-fork</goal></goals></execution></executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.11.2</version>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version>
         <executions><execution>
           <id>javadoc</id><phase>${packages.phase}</phase>
           <goals><goal>jar</goal></goals>

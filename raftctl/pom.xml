@@ -71,7 +71,7 @@
           <id>assemble</id><phase>package</phase>
           <goals><goal>exec</goal></goals>
           <configuration>
-            <executable>java</executable>
+            <executable>${java.home}/bin/java</executable>
             <arguments>
               <argument>${jvm.short}</argument>
               <argument>-Dcross.jdk=${cross.jdk}</argument>
@@ -86,7 +86,7 @@
           <id>packages</id><phase>${packages.phase}</phase>
           <goals><goal>exec</goal></goals>
           <configuration>
-            <executable>java</executable>
+            <executable>${java.home}/bin/java</executable>
             <classpathScope>test</classpathScope>
             <arguments>
               <argument>${jvm.short}</argument>

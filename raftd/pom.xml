@@ -47,7 +47,7 @@
           <id>etcd-api</id>
           <goals><goal>generate</goal></goals>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protoc>${protobuf.version}</protoc>
             <cleanOutputDirectories>true</cleanOutputDirectories>
           </configuration>
         </execution></executions>

@@ -1,6 +1,5 @@
 package dev.raftd.tls;
 
-import dev.raftd.raft.StepResult.Refusal;
 import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;
 import java.time.Instant;

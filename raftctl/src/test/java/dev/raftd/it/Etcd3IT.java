@@ -28,7 +28,8 @@ final class Etcd3IT {
                 Files.copy(source, dir.resolve(file));
             }
         }
-        Result installed = Dist.run("", List.of("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund", "--prefix", dir.toString()));
+        Result installed = Dist.run("",
+                List.of("npm", "ci", "--engine-strict", "--ignore-scripts", "--no-audit", "--no-fund", "--prefix", dir.toString()));
         assumeTrue(installed.status() == 0, () -> "npm cannot install etcd3: " + installed.err());
         Path program = dir.resolve("client.js");
         try (RealCluster cluster = RealCluster.steady(dir, 1)) {

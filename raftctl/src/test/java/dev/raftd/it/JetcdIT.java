@@ -92,7 +92,7 @@ final class JetcdIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.8.5", "0.8.6"})
+    @ValueSource(strings = {"0.8.5", "0.8.7"})
     void oneConnectionOpensAndClosesWatchesAndRenewsAsFastAsItCan(String version, @TempDir Path own) throws Exception {
         String classPath = System.getProperty("java.class.path");
         if (!classPath.contains("jetcd-core-" + version)) {

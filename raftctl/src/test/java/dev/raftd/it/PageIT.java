@@ -50,8 +50,9 @@ final class PageIT {
         for (String file : List.of("package.json", "package-lock.json", "page.mjs", "views.mjs", "login.mjs", "copy.mjs")) {
             Files.copy(SCRIPTS.resolve(file), WORK.resolve(file), StandardCopyOption.REPLACE_EXISTING);
         }
-        Dist.Result installed = Dist.run("", List.of(npm.toString(), "ci", "--prefix", WORK.toString(), "--ignore-scripts", "--no-audit",
-                "--no-fund", "--prefer-offline"));
+        Dist.Result installed = Dist.run("",
+                List.of(npm.toString(), "ci", "--engine-strict", "--prefix", WORK.toString(), "--ignore-scripts", "--no-audit",
+                        "--no-fund", "--prefer-offline"));
         assumeTrue(installed.status() == 0, () -> "npm cannot install playwright-core: " + installed.err().strip().replace('\n', ' '));
     }
 

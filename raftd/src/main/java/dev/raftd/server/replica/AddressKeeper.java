@@ -6,7 +6,6 @@ import dev.raftd.condition.AlarmText;
 import dev.raftd.condition.Conditions;
 import dev.raftd.condition.Effects;
 import dev.raftd.condition.MemberCondition;
-import dev.raftd.lab.Lab.LabEvent.Note;
 import dev.raftd.raft.Storage;
 import dev.raftd.server.incarnation.Occupant;
 import dev.raftd.server.incarnation.Occupant.Standing;

@@ -6,7 +6,6 @@ import static dev.raftd.server.settings.SettingTable.*;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.tls.TlsProtocols;
 import dev.raftd.server.tls.TlsSettings;
-import dev.raftd.server.tls.TlsSettings.KeyFiles;
 import dev.raftd.server.tls.TlsSetupException;
 import java.nio.file.Path;
 import java.util.List;

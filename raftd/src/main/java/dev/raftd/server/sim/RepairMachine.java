@@ -4,7 +4,6 @@ import dev.raftd.server.process.ExitReason;
 import dev.raftd.server.recovery.MemberLaunch;
 import dev.raftd.server.settings.Address;
 import dev.raftd.server.settings.ClusterConfig;
-import dev.raftd.server.startup.StartPlan.Wait;
 import dev.raftd.server.startup.StartPlan;
 import dev.raftd.server.startup.StartSettings;
 import java.nio.file.Path;

@@ -23,7 +23,6 @@ import dev.raftd.server.startup.ImportRules;
 import dev.raftd.server.startup.SelfRepair;
 import dev.raftd.server.startup.StartHost;
 import dev.raftd.server.startup.StartPlan;
-import dev.raftd.server.startup.StartPlan.Wait;
 import dev.raftd.server.startup.StartRun;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Disk;

@@ -1,6 +1,5 @@
 package dev.raftd.server.startup;
 
-import dev.raftd.lab.Lab.LabEvent.Note;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.repair.RepairIds;
 import dev.raftd.server.settings.Address;

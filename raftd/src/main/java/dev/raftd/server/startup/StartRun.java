@@ -3,7 +3,6 @@ package dev.raftd.server.startup;
 import static java.util.Objects.requireNonNull;
 
 import dev.raftd.Invariant;
-import dev.raftd.journey.Stage;
 import dev.raftd.raft.Storage;
 import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.kv.StoreState;

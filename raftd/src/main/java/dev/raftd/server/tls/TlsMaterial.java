@@ -1,9 +1,7 @@
 package dev.raftd.server.tls;
 
 import dev.raftd.api.TlsEvidence;
-import dev.raftd.raft.StepResult.Refusal;
 import dev.raftd.server.tls.ReloadedValue.SettingFile;
-import dev.raftd.server.tls.TlsSettings.KeyFiles;
 import dev.raftd.tls.Certificates;
 import dev.raftd.tls.Credentials;
 import dev.raftd.tls.Pem;

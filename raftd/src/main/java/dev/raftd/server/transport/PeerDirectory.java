@@ -1,6 +1,5 @@
 package dev.raftd.server.transport;
 
-import dev.raftd.api.StatusResponse.Urls;
 import dev.raftd.server.incarnation.SenderRules;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

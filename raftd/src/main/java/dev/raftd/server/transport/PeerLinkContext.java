@@ -8,7 +8,6 @@ import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
-import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /// What links and snapshot senders need to know about a peer.

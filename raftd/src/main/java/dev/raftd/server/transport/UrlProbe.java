@@ -9,7 +9,6 @@ import dev.raftd.server.tls.HandshakeException;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
-import okhttp3.Response;
 
 /// Finds out what responds at a URL by requesting the list of members, as a joining member does.
 public final class UrlProbe implements PeerProbe {
