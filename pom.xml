@@ -499,8 +499,8 @@
             <compilerArgs combine.children="append">
               <!-- Disabled warnings: processing, because no annotation processor handles our annotations; classfile, because libraries use
                    optional annotations; path, because raftd.jar's manifest refers to jars that are next to it only in the distribution;
-                   serial, because the classes that protoc generates cause it -->
-              <arg>-Xlint:all,-processing,-classfile,-path,-serial</arg>
+                   serial and fallthrough, because the classes that protoc generates cause them (Error Prone finds a fall-through in ours) -->
+              <arg>-Xlint:all,-processing,-classfile,-path,-serial,-fallthrough</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>

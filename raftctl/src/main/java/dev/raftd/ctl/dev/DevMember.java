@@ -210,7 +210,7 @@ public final class DevMember {
         if (has(DevProtocol.HOLD_APPLY)) {
             faults.add("hold-apply " + id);
         }
-        return faults;
+        return List.copyOf(faults);
     }
 
     public String lastLines() throws IOException {

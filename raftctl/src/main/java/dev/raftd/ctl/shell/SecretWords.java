@@ -65,6 +65,6 @@ public final class SecretWords {
                 secrets.add(arguments.get(i));
             }
         }
-        return secrets;
+        return List.copyOf(secrets);
     }
 }

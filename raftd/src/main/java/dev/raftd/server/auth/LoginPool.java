@@ -107,6 +107,6 @@ public final class LoginPool {
         if (!queue.isEmpty()) {
             waiting.putLast(first.getKey(), queue);
         }
-        return turn;
+        return List.copyOf(turn);
     }
 }

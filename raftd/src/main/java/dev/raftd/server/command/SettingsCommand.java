@@ -60,7 +60,7 @@ abstract class SettingsCommand implements Callable<Integer> {
                     throw new UsageException("'" + word + "' must come before the settings");
                 }
                 others.addAll(words);
-                return others;
+                return List.copyOf(others);
             }
             // picocli would read -hartbeat as -h
             if (word.matches("(?s)-[hV].*")) {
@@ -69,7 +69,7 @@ abstract class SettingsCommand implements Callable<Integer> {
             sources.readFlags(words);
         }
         sources.readVariablesAndFile();
-        return others;
+        return List.copyOf(others);
     }
 
     final Sources sources() {

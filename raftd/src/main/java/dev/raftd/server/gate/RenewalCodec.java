@@ -64,7 +64,7 @@ final class RenewalCodec {
                 }
                 renewals.add(new Renewal(caller, in.readLong()));
             }
-            return renewals;
+            return List.copyOf(renewals);
         } catch (IOException e) {
             return List.of();
         }

@@ -89,7 +89,7 @@ public final class SpaceGate {
                 merged.add(new KeyRange(merged.removeLast().from(), keys.to()));
             }
         }
-        return merged;
+        return List.copyOf(merged);
     }
 
     private static boolean mayRead(Caller caller, KeyRange keys, AuthState state) {

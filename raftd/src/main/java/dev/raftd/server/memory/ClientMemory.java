@@ -221,7 +221,7 @@ public final class ClientMemory {
             surplus.add(Objects.requireNonNull(account.close));
             account.close = null;
         }
-        return surplus;
+        return List.copyOf(surplus);
     }
 
     /// The closest of this limit and the limits on the number of connections.

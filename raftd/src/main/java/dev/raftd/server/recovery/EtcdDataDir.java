@@ -212,7 +212,7 @@ public final class EtcdDataDir {
             return List.of();
         }
         members.sort(Comparator.comparing(EtcdMember::name));
-        return members;
+        return List.copyOf(members);
     }
 
     private long memberId() {

@@ -190,7 +190,7 @@ public final class LogAssembly implements AutoCloseable {
             lines.add("  (" + (log.end() - listedEnd)
                     + " more; the --bump-revision of 'raftd restore' must exceed the number of lost entries)");
         }
-        return lines;
+        return List.copyOf(lines);
     }
 
     @Override

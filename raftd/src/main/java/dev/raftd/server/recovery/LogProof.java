@@ -128,7 +128,7 @@ final class LogProof {
             for (LeaderLog log = newest; log != null; log = log.first > committed ? log.previous : null) {
                 tail.putIfAbsent(Math.max(log.first, committed + 1), log.term);
                 if (log.first <= committed + 1 && log.committed == committed) {
-                    return tail;
+                    return Map.copyOf(tail);
                 }
             }
             limit = newest.first > committed ? newest.first - 1 : limit;

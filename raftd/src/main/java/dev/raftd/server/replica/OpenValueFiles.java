@@ -125,7 +125,7 @@ final class OpenValueFiles {
             Generation ended = generations.removeFirst();
             files.values().removeIf(open -> ended.equals(open.retiredIn) && unread.add(open.file));
         }
-        return unread;
+        return List.copyOf(unread);
     }
 
     /// Closing a deleted file frees its space, which takes long.

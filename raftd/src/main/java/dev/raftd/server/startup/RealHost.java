@@ -188,7 +188,7 @@ public final class RealHost implements StartHost {
                 failures.add(new PeerAnswer<>(url, null, e));
             }
         }
-        return failures;
+        return List.copyOf(failures);
     }
 
     @Override
