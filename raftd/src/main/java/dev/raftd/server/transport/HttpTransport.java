@@ -121,6 +121,13 @@ public final class HttpTransport implements Transport, AutoCloseable {
                 link.close();
             }
         });
+        // only now, so that no message is dropped once the peer sees the connection
+        next.forEach((id, link) -> {
+            if (before.get(id) != link) {
+                link.start();
+                link.startTimer();
+            }
+        });
         streams.retain(peers::isMember);
         snapshotStreams.retain(peers::isMember);
     }
@@ -130,12 +137,9 @@ public final class HttpTransport implements Transport, AutoCloseable {
         if (current != null && current.url().equals(url.toString())) {
             return current;
         }
-        PeerLink link = new PeerLink(
+        return new PeerLink(
                 new PeerLinkContext(id, url, dialer, config.limits(), this::handshake, receiver, snapshots, view, metrics,
                         () -> peers.isConfigured(id)));
-        link.start();
-        link.startTimer();
-        return link;
     }
 
     private Handshake handshake(long peer) {

@@ -6,8 +6,10 @@ import dev.raftd.api.Evidence;
 import dev.raftd.server.TestPorts;
 import dev.raftd.server.incarnation.KnownPeers;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// A member that has missed changes meets peers that it does not know, and finds others at the URLs that it knows.
@@ -45,6 +47,21 @@ final class GuestsTest {
             assertThat(TestPeer.next(added.signs)).isEqualTo("opened 1");
             outdated.transport.send(HttpTransportTest.emptyAppend(1, 3, 5));
             assertThat(TestPeer.next(added.received)).isEqualTo(HttpTransportTest.emptyAppend(1, 3, 5));
+        }
+    }
+
+    @Test
+    void aLinkTakesMessagesOnceItIsConnectedWhileOthersAreStillCreated() throws Exception {
+        try (TestPeer sender = new TestPeer(1); TestPeer receiver = new TestPeer(2)) {
+            Map<Long, String> urls = new HashMap<>(Map.of(1L, sender.url(), 2L, receiver.url()));
+            LongStream.rangeClosed(3, PeerDirectory.GUESTS_MAX).forEach(id -> urls.put(id, NOWHERE));
+            receiver.transport.members(Map.of(2L, receiver.url()));
+            Thread change = Thread.ofPlatform().start(() -> sender.transport.members(urls));
+            assertThat(TestPeer.next(receiver.signs)).isEqualTo("opened 1");
+            sender.transport.send(HttpTransportTest.emptyAppend(1, 2, 5));
+            change.join();
+            assertThat(sender.unreachable).doesNotContain(2L);
+            assertThat(TestPeer.next(receiver.received)).isEqualTo(HttpTransportTest.emptyAppend(1, 2, 5));
         }
     }
 
