@@ -135,15 +135,12 @@ public final class Archiver {
             ChunkWriter current = writerFor(term);
             return current != null && write(current, isLast);
         });
-        report(term);
+        reportLosses();
         return true;
     }
 
-    private void report(long term) {
+    private void reportLosses() {
         source.foundLosses(timelines.uncommittedLosses());
-        if (source.leadingTerm() == term) {
-            source.limitWait(timelines.suspectsRollback() ? FIRST_VERDICT_MILLIS : 0);
-        }
     }
 
     /// Returns null while the leader watches for another writer.
@@ -160,14 +157,17 @@ public final class Archiver {
         }
         writer = null;
         ArchiveClaim claim = timelines.claim(term, archivedMillis());
+        // only a comparison that has succeeded ends the wait early; clients need not wait for the first round, which may be long
+        reportLosses();
+        if (source.leadingTerm() == term) {
+            source.limitWait(timelines.suspectsRollback() ? FIRST_VERDICT_MILLIS : 0);
+        }
         if (claim == null) {
             if (writing.message() == null) {
                 lastSuccessMillis = environment.monotonicMillis.getAsLong();
             }
             return null;
         }
-        // the first round may be long, and clients need not wait for it
-        report(term);
         current = new ChunkWriter(claim, source, times, environment);
         LOG.info("writing the backup to {}, after entry {}", current.claim().files().location(), current.archived().index());
         lastMarkMillis = 0;

@@ -37,6 +37,7 @@ public final class FakeLeader implements ArchiveSource {
     boolean hasQuorum = true;
     /// Whether all members support timelines.
     boolean hasTimelines;
+    long waitMillis;
     int openSnapshots;
     int takenSnapshots;
     private long entryTerm = 2;
@@ -157,6 +158,16 @@ public final class FakeLeader implements ArchiveSource {
     @Override
     public void commit(TimelineCommand.BeginTenure command) {
         run(command);
+    }
+
+    @Override
+    public void beginWait(long millis) {
+        waitMillis = millis;
+    }
+
+    @Override
+    public void limitWait(long millis) {
+        waitMillis = waitMillis == 0 ? 0 : millis;
     }
 
     @Override

@@ -88,6 +88,24 @@ final class TimelinesTest extends ArchiverFixture {
     }
 
     @Test
+    void failedCallsDoNotEndTheWaitOfClients() {
+        Archiver writer = archiverOf(copy);
+        target.fails = _ -> true;
+        runAfter(Duration.ZERO, writer);
+        assertThat(copy.waitMillis).isEqualTo(3_000);
+
+        target.fails = _ -> false;
+        runAfter(Duration.ZERO, writer);
+        target.fails = _ -> true;
+        runAfter(Duration.ofSeconds(1), writer);
+        assertThat(copy.waitMillis).as("the writes that the store lacks are recent").isEqualTo(10_000);
+
+        target.fails = _ -> false;
+        assertThat(run(writer).lost()).hasSize(1);
+        assertThat(copy.waitMillis).isZero();
+    }
+
+    @Test
     void alarmAndLostWritesOutlastRestartsAndRetention() throws Exception {
         run(archiverOf(copy));
         outlastRetention(copy.truncate());
