@@ -40,6 +40,8 @@ final class CatchUpCheck {
     private long entryBytesMax;
     private long sentBytes;
     private long readBytes;
+    /// What the last turn has read, and the next one has not sent to another follower yet.
+    private long unsentBytes;
     private long turnBytesMax;
     private int writesLeft;
     private int readsLeft = READS_MAX;
@@ -154,6 +156,10 @@ final class CatchUpCheck {
             int bytes = entry.data().length;
             entryBytesMax = Math.max(entryBytesMax, bytes);
             sentBytes += m.to() == follower.id() ? bytes : 0;
+            // other followers may lag by a step, and what is read for them is no cost of this catch-up
+            long forOtherBytes = m.to() == follower.id() ? 0 : Math.min(bytes, unsentBytes);
+            unsentBytes -= forOtherBytes;
+            readBytes -= forOtherBytes;
             backlogBytes += entry.index() > lastIndex ? bytes : 0;
             lastIndex = Math.max(lastIndex, entry.index());
         }
@@ -163,6 +169,7 @@ final class CatchUpCheck {
     void readInTurn(SimProcess process, long bytes) {
         if (process.id() == leader.id()) {
             readBytes += bytes;
+            unsentBytes = bytes;
             turnBytesMax = Math.max(turnBytesMax, bytes);
         }
     }

@@ -49,6 +49,14 @@ class SimulationTest {
                 .map(o -> "seed " + o.seed() + ": " + o.violation().invariant() + ": " + o.violation().detail());
     }
 
+    /// Seven voters, of which five often lag by one step while the sixth follower is absent.
+    @Test
+    @Tag("full")
+    @Tag("gate")
+    void readsForOtherFollowersAreNoCostOfACatchUp() {
+        assertThat(Simulation.run(360_367_606_174L, SimOptions.DEFAULT).violation()).isNull();
+    }
+
     @Test
     @Tag("random")
     void noSeedViolatesAnInvariantAndAllFaultsOccur() throws InterruptedException {
