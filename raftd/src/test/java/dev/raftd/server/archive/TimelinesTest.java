@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The cluster has put `a`, its volume was copied, and it has then put `lost1` and `lost2`, as the revisions 3 and 4.
 final class TimelinesTest extends ArchiverFixture {
+    private final FakeLeader beforeBackup;
     private final FakeLeader copy;
     private final String first;
 
@@ -47,6 +48,7 @@ final class TimelinesTest extends ArchiverFixture {
         super(dir);
         leader.hasTimelines = true;
         leader.put("a");
+        beforeBackup = leader.copy();
         first = run(archiver).timeline();
         copy = leader.copy().elect();
         leader.put("lost1", "lost2");
@@ -122,6 +124,12 @@ final class TimelinesTest extends ArchiverFixture {
         FakeLeader again = copy.copy().elect();
         String second = run(archiverOf(copy.put("lost3"))).timeline();
         assertThat(run(archiverOf(again)).lost()).map(LostRevisions::timeline).containsExactly(first, second);
+    }
+
+    @Test
+    void secondRollbackToBeforeTheFirstBackupNamesBothLostTimelines() {
+        String second = run(archiverOf(beforeBackup.copy().elect().put("lost3"))).timeline();
+        assertThat(run(archiverOf(beforeBackup.elect())).lost()).map(LostRevisions::timeline).containsExactly(first, second);
     }
 
     @Test

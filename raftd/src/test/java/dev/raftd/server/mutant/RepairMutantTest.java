@@ -64,8 +64,7 @@ class RepairMutantTest {
             Map.entry("foundsBesideItsArchive", new Expected("NO_FOUNDING", 32)),
             Map.entry("takesAnOutageForARollback", new Expected("SERVES", 4)),
             Map.entry("reusesRevisionsAfterARollback", new Expected("NEW_REVISIONS", 2)),
-            Map.entry("reusesRevisionsAfterARestore", new Expected("NEW_REVISIONS", 31)),
-            Map.entry("overlooksAnEarlierRollback", new Expected("NEW_REVISIONS", 34)));
+            Map.entry("reusesRevisionsAfterARestore", new Expected("NEW_REVISIONS", 31)));
 
     private static final Map<String, Expected> EXPECTED_OF_COPY = Map.ofEntries(
             Map.entry("everyFounderImports", new Expected("ONE_IMPORT", 33)),
