@@ -4,9 +4,11 @@ import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 
 /// Answers from `/proc`, which is much faster than the first call of the C library.
 final class Linux implements OperatingSystem {
@@ -54,6 +56,20 @@ final class Linux implements OperatingSystem {
     @Override
     public boolean hasEpoll() {
         return true;
+    }
+
+    @Override
+    public boolean hasSubreapers() {
+        return true;
+    }
+
+    @Override
+    public void nameProcess(String name) {
+        try (FileChannel comm = FileChannel.open(Path.of("/proc/self/comm"), StandardOpenOption.WRITE)) {
+            comm.write(StandardCharsets.UTF_8.encode(name));
+        } catch (IOException e) {
+            // the process keeps the name of its program
+        }
     }
 
     @Override

@@ -6,7 +6,8 @@ import java.io.IOException;
 public sealed interface OperatingSystem permits Linux, OtherUnix {
     /// With another name than `Linux` in this system property, Linux runs the code for other systems.
     String PROPERTY = "raftd.system";
-    OperatingSystem CURRENT = System.getProperty(PROPERTY, System.getProperty("os.name")).equals("Linux") ? new Linux() : new OtherUnix();
+    String NAME = System.getProperty(PROPERTY, System.getProperty("os.name"));
+    OperatingSystem CURRENT = NAME.equals("Linux") ? new Linux() : new OtherUnix();
 
     /// A file of `/proc` or `/sys`, with a character for each byte. Empty if the system does not have it.
     String kernelFile(String path);
@@ -27,6 +28,12 @@ public sealed interface OperatingSystem permits Linux, OtherUnix {
     int quotaErrno();
 
     boolean hasEpoll();
+
+    /// Whether a process can ask to become the parent of its descendants' orphans.
+    boolean hasSubreapers();
+
+    /// Changes the name by which `ps` and `killall` know this process, where that is possible.
+    void nameProcess(String name);
 
     /// Whether a program can listen on all of 127.0.0.0/8, and not only on 127.0.0.1.
     boolean hasLoopbackNetwork();

@@ -60,6 +60,14 @@ final class OtherUnix implements OperatingSystem {
     }
 
     @Override
+    public boolean hasSubreapers() {
+        return false;
+    }
+
+    @Override
+    public void nameProcess(String name) {}
+
+    @Override
     public boolean hasLoopbackNetwork() {
         return false;
     }

@@ -26,7 +26,7 @@ public final class BackgroundProcess implements AutoCloseable {
         out = Files.createTempFile("out", ".txt");
         err = Files.createTempFile("err", ".txt");
         // if the test runs in the background, SIGINT may be ignored, which child processes inherit
-        List<String> interruptible = Stream.concat(Stream.of("env", "--default-signal=INT"), command.stream()).toList();
+        List<String> interruptible = Stream.concat(Stream.of("env", "--default-signal=INT,HUP"), command.stream()).toList();
         ProcessBuilder builder = new ProcessBuilder(interruptible).directory(dir.toAbsolutePath().toFile()).redirectOutput(out.toFile())
                 .redirectError(err.toFile());
         builder.environment().putAll(environment);
@@ -53,6 +53,10 @@ public final class BackgroundProcess implements AutoCloseable {
 
     private String outputs() throws IOException {
         return "it printed " + out() + err();
+    }
+
+    ProcessHandle handle() {
+        return process.toHandle();
     }
 
     void signal(String name) throws IOException, InterruptedException {

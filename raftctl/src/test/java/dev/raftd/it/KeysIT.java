@@ -180,7 +180,7 @@ final class KeysIT {
         out("put", "config", "first\nsecond");
         try (BackgroundProcess watch = start("watch", "--from", "1", "config", "--", "sh", "-c",
                 "echo $RAFTCTL_EVENT $RAFTCTL_KEY; wc -l; exit 3")) {
-            watch.awaitErr("sh exited with status 3");
+            assertThat(watch.status()).isEqualTo(3);
             assertThat(watch.out()).isEqualTo("put config\n1\n");
         }
     }

@@ -87,6 +87,11 @@ public final class Cluster {
         return new Cluster(transport, new Failover(transport, others), otherTimeout, hidesKeys, new WriteSession());
     }
 
+    /// The same client with another timeout.
+    Cluster within(Duration otherTimeout) {
+        return new Cluster(transport, failover, otherTimeout, hidesKeys, session);
+    }
+
     /// A client that tries this endpoint before the others.
     public Cluster startingAt(Endpoint first) {
         List<Endpoint> all = Stream.concat(Stream.of(first), endpoints().stream()).distinct().toList();
@@ -536,14 +541,10 @@ public final class Cluster {
         return send(ApiRequest.read(new RequestTarget(Paths.LEASES).segment(id).toString(), LeaseResponse.class));
     }
 
-    public LeaseResponse keepAlive(String id) throws RequestException {
-        return keepAlive(id, timeout);
-    }
-
     /// Renews a lease. Safe to repeat.
-    LeaseResponse keepAlive(String id, Duration timeLimit) throws RequestException {
+    public LeaseResponse keepAlive(String id) throws RequestException {
         String target = new RequestTarget(Paths.LEASES).segment(id).segment(Paths.KEEP_ALIVE).toString();
-        return failover.send(new ApiRequest<>("POST", target, null, LeaseResponse.class, Safety.READ, null), timeLimit);
+        return send(new ApiRequest<>("POST", target, null, LeaseResponse.class, Safety.READ, null));
     }
 
     /// Grants a lease with a given id.

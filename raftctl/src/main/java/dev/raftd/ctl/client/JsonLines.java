@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A stream of records, one JSON object per line. Only one thread may read; any thread may cancel.
 public final class JsonLines<T> implements AutoCloseable {
-    private static final long LINE_BYTES_MAX = 16 << 20;
+    /// A watch sends all changes of a revision in one line, such as the deletion of millions of keys.
+    private static final long LINE_BYTES_MAX = 1 << 30;
 
     private final ObjectMapper mapper;
     private final Class<T> type;

@@ -13,9 +13,18 @@ import java.util.concurrent.TimeUnit;
 public final class LeaseKeepAlive implements AutoCloseable {
     /// Called on the thread that renews the lease.
     public interface Listener {
-        default void renewed(LeaseResponse lease) {}
+        /// Checks what the lease protects. A renewal counts only if this succeeds, and false means that the lease is lost.
+        default boolean isIntact(Cluster cluster) throws RequestException {
+            return true;
+        }
 
-        void lost();
+        /// Also called at the start, on the caller's thread.
+        ///
+        /// @param safeUntilNanos the `System.nanoTime` at which the lease counts as lost without another renewal
+        void renewed(LeaseResponse lease, long safeUntilNanos);
+
+        /// @param isGone whether the cluster has confirmed the loss
+        void lost(boolean isGone);
     }
 
     private static final long TTL_SECONDS_MAX = TimeUnit.DAYS.toSeconds(365);
@@ -32,6 +41,7 @@ public final class LeaseKeepAlive implements AutoCloseable {
         this.cluster = new Cluster(connections, cluster.endpoints(), cluster.timeout());
         this.lease = lease;
         this.listener = listener;
+        listener.renewed(lease, grantedNanos + safeNanos());
         Thread.ofVirtual().name("lease-renewal").start(() -> renew(grantedNanos));
     }
 
@@ -43,9 +53,7 @@ public final class LeaseKeepAlive implements AutoCloseable {
     /// Renews an existing lease.
     public static LeaseKeepAlive of(Cluster cluster, String id, Listener listener) throws RequestException {
         long sentNanos = System.nanoTime();
-        LeaseResponse renewed = cluster.keepAlive(id);
-        listener.renewed(renewed);
-        return new LeaseKeepAlive(cluster, renewed, sentNanos, listener);
+        return new LeaseKeepAlive(cluster, cluster.keepAlive(id), sentNanos, listener);
     }
 
     public String id() {
@@ -61,30 +69,47 @@ public final class LeaseKeepAlive implements AutoCloseable {
         return lost;
     }
 
+    public static long ttlNanos(LeaseResponse lease) {
+        return TimeUnit.SECONDS.toNanos(Math.min(lease.ttlSeconds(), TTL_SECONDS_MAX));
+    }
+
+    private long safeNanos() {
+        return ttlNanos(lease) / 10 * 9;
+    }
+
+    /// Renews five times per TTL, so that an outage of half the TTL does not disturb a job, which is stopped before the lease is lost.
     private void renew(long grantedNanos) {
-        long ttlNanos = TimeUnit.SECONDS.toNanos(Math.min(lease.ttlSeconds(), TTL_SECONDS_MAX));
-        long safeNanos = ttlNanos / 10 * 9;
-        long renewedNanos = grantedNanos;
-        long pauseNanos = ttlNanos / 3;
-        while (!awaitClose(pauseNanos)) {
+        long ttlNanos = ttlNanos(lease);
+        long safeUntilNanos = grantedNanos + safeNanos();
+        long nextNanos = grantedNanos + ttlNanos / 5;
+        while (!awaitClose(nextNanos - System.nanoTime())) {
             long sentNanos = System.nanoTime();
-            long leftNanos = renewedNanos + safeNanos - sentNanos;
-            if (leftNanos <= 0) {
-                markLost();
+            if (safeUntilNanos - sentNanos <= 0) {
+                markLost(false);
                 return;
             }
             try {
-                listener.renewed(cluster.keepAlive(lease.id(), Duration.ofNanos(Math.min(leftNanos, ttlNanos / 3))));
-                renewedNanos = sentNanos;
-                pauseNanos = ttlNanos / 3;
-            } catch (RequestException e) {
-                if (isLeaseNotFound(e)) {
-                    markLost();
+                LeaseResponse renewed = until(safeUntilNanos).keepAlive(lease.id());
+                if (!listener.isIntact(until(safeUntilNanos))) {
+                    markLost(true);
                     return;
                 }
-                pauseNanos = Math.min(ttlNanos / 30, leftNanos);
+                safeUntilNanos = sentNanos + safeNanos();
+                nextNanos = sentNanos + ttlNanos / 5;
+                listener.renewed(renewed, safeUntilNanos);
+            } catch (RequestException e) {
+                if (isLeaseNotFound(e)) {
+                    markLost(true);
+                    return;
+                }
+                nextNanos = System.nanoTime() + Math.min(ttlNanos / 30, safeUntilNanos - System.nanoTime());
             }
         }
+    }
+
+    /// A client whose request leaves time for another attempt.
+    private Cluster until(long deadlineNanos) {
+        return cluster.within(Duration.ofNanos(Math.min(deadlineNanos - System.nanoTime(), ttlNanos(lease) / 3)));
     }
 
     private boolean awaitClose(long nanos) {
@@ -96,10 +121,10 @@ public final class LeaseKeepAlive implements AutoCloseable {
         }
     }
 
-    private void markLost() {
+    private void markLost(boolean isGone) {
         if (closed.getCount() > 0) {
             lost = true;
-            listener.lost();
+            listener.lost(isGone);
         }
     }
 

@@ -76,10 +76,6 @@ public final class RequestException extends Exception {
                 write ? "read before you write again" : "run the command again");
     }
 
-    static RequestException leaseEnded(String lease) {
-        return refused(Problem.of(ErrorCode.LEASE_NOT_FOUND, "lease " + lease + " ended", null, ""));
-    }
-
     private static RequestException of(RequestFailure kind, String code, String detail, @Nullable Outcome outcome, String next) {
         return new RequestException(kind, Problem.of(0, code, detail, outcome, next));
     }

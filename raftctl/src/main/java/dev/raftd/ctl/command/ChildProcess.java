@@ -1,12 +1,10 @@
 package dev.raftd.ctl.command;
 
-import java.io.File;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// Runs a user-supplied command as a child process.
 final class ChildProcess {
@@ -16,22 +14,31 @@ final class ChildProcess {
     private ChildProcess() {}
 
     static Process start(ProcessBuilder builder) throws CommandException {
-        CallerLocale.restore(builder.environment());
-        // the launcher has renamed these, so that they do not apply to raftctl
-        for (String name : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
-            String value = builder.environment().remove("_RAFTCTL_" + name);
-            if (value != null && !value.isEmpty()) {
-                builder.environment().put(name, value);
-            }
-        }
+        restore(builder.environment());
         try {
             return builder.start();
         } catch (IOException e) {
-            Matcher reason = REASON.matcher(String.valueOf(e.getMessage()));
-            throw CommandException.usage("command_not_run",
-                    "cannot run " + builder.command().getFirst() + ": " + (reason.find() ? reason.group(1) : e.getMessage()),
-                    "check its path and permissions");
+            throw notRun(builder.command().getFirst(), String.valueOf(e.getMessage()));
         }
+    }
+
+    /// Undoes the launcher's changes in a copy of the environment.
+    static void restore(Map<String, String> environment) {
+        CallerLocale.restore(environment);
+        // the launcher has renamed these, so that they do not apply to raftctl
+        for (String name : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
+            String value = environment.remove("_RAFTCTL_" + name);
+            if (value != null && !value.isEmpty()) {
+                environment.put(name, value);
+            }
+        }
+    }
+
+    /// @param message that of the JDK's exception
+    static CommandException notRun(String program, String message) {
+        Matcher reason = REASON.matcher(message);
+        return CommandException.usage("command_not_run", "cannot run " + program + ": " + (reason.find() ? reason.group(1) : message),
+                "check its path and permissions");
     }
 
     /// Waits for the process to exit and returns its exit status.
@@ -43,13 +50,5 @@ final class ChildProcess {
             Thread.currentThread().interrupt();
             return ExitCode.INTERRUPTED;
         }
-    }
-
-    /// Whether [#start] would find a program with this name.
-    static boolean isProgram(String name, Map<String, String> environment) {
-        Stream<File> candidates = name.contains("/")
-                ? Stream.of(new File(name))
-                : Stream.of(environment.getOrDefault("PATH", "").split(":", -1)).map(dir -> new File(dir.isEmpty() ? "." : dir, name));
-        return candidates.anyMatch(file -> file.isFile() && file.canExecute());
     }
 }

@@ -9,6 +9,13 @@ final class CommandSeparator {
 
     private CommandSeparator() {}
 
+    /// The number of words after `--`, which are all parameters.
+    static int wordsAfter(CommandSpec spec) {
+        List<String> line = spec.commandLine().getParseResult().originalArgs();
+        int separator = line.indexOf(SEPARATOR);
+        return separator < 0 ? 0 : line.size() - separator - 1;
+    }
+
     /// Rejects a line such as `watch --prefix -- systemctl reload app`, in which picocli treats `systemctl` as the missing KEY. Accepts
     /// `watch -- "$key"`, which scripts use in case the key starts with a hyphen.
     ///
@@ -16,10 +23,8 @@ final class CommandSeparator {
     /// @param parameters number of parameters before the program
     /// @param required   how many of those parameters are required
     static void check(CommandSpec spec, List<String> words, int parameters, int required) throws CommandException {
-        List<String> line = spec.commandLine().getParseResult().originalArgs();
-        int separator = line.indexOf(SEPARATOR);
-        int firstAfterSeparator = words.size() - (line.size() - separator - 1);
-        if (separator < 0 || firstAfterSeparator < 0 || firstAfterSeparator >= parameters || words.size() <= required
+        int firstAfterSeparator = words.size() - wordsAfter(spec);
+        if (firstAfterSeparator == words.size() || firstAfterSeparator < 0 || firstAfterSeparator >= parameters || words.size() <= required
                 || words.get(firstAfterSeparator).startsWith("-")) {
             return;
         }

@@ -1,8 +1,9 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.ctl.dev.DevFaults;
-import dev.raftd.ctl.shell.ShellState;
+import dev.raftd.ctl.output.Format;
 import dev.raftd.ctl.shell.CommandRunner;
+import dev.raftd.ctl.shell.ShellState;
 import dev.raftd.text.TextInput;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,9 @@ import picocli.CommandLine;
 
 /// The tree of all commands. Parses a command line and runs its command.
 public final class CommandTree implements CommandRunner {
+    /// etcdctl has these commands, too, and a script would not find its fields.
+    private static final Set<String> WITHOUT_ETCDCTL_JSON = Set.of("raftctl watch", "raftctl lock", "raftctl elect", "raftctl lease revoke",
+            "raftctl lease keep-alive", "raftctl members remove", "raftctl members promote", "raftctl snapshot status");
     private static final int HELP_WIDTH = 80;
     private static final Map<String, Function<Invocation, Object>> COMMANDS = commandsInOrder();
     private static final Set<String> LOCAL = Set.of("version", "completion", "lab", "replay");
@@ -187,6 +191,11 @@ public final class CommandTree implements CommandRunner {
                             name + " and '" + parent.subcommand().commandSpec().name() + "' cannot be combined");
                 }
             }
+        }
+        CommandLine last = line.asCommandLineList().getLast();
+        if (((RootCommand) line.commandSpec().userObject()).etcdctlFormat == Format.ETCDCTL_JSON
+                && WITHOUT_ETCDCTL_JSON.contains(last.getCommandSpec().qualifiedName())) {
+            throw new ParameterException(last, "-w json: this command cannot print etcdctl's JSON; use -o json for raftctl's");
         }
         return new RunLast().execute(line);
     }

@@ -12,10 +12,10 @@ final class DescribeOption {
     private @Nullable Boolean describe;
 
     ValueText valueText(Invocation invocation) {
-        if (describe == null) {
-            return invocation.session().isTerminal() ? ValueText.DESCRIBE_REGISTRY : ValueText.LITERAL;
+        if (describe == null && invocation.session().isTerminal()) {
+            return ValueText.DESCRIBE_REGISTRY;
         }
-        return describe ? ValueText.DESCRIBE_ALL : ValueText.LITERAL;
+        return isForced() ? ValueText.DESCRIBE_ALL : invocation.literalValues();
     }
 
     boolean isForced() {

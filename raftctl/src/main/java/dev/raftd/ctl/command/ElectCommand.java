@@ -4,21 +4,21 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
 import dev.raftd.ctl.client.LockQueue;
 import dev.raftd.ctl.client.RequestException;
-import dev.raftd.ctl.output.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-@Command(name = "elect", description = {"Waits to be elected, then stays leader until the command exits or you press Ctrl-C.",
+@Command(name = "elect", description = {
+        "Waits to be elected, then leads until the command and all its processes have ended, or until Ctrl-C without a command.",
         "Without VALUE, prints the VALUE of the current leader.",
-        "Exits with the command's status. If raftctl is killed, another candidate is elected once --ttl expires."}, footer = {
+        "Exits with the command's status. If the leadership is lost or raftctl is killed, all these processes are ended."}, footer = {
                 "",
                 "A leader that was paused may have been replaced without noticing. To",
                 "reject its writes, send the fencing token with each write, and reject tokens",
@@ -40,8 +40,8 @@ final class ElectCommand implements Callable<Integer> {
     @Parameters(index = "2..*", paramLabel = "COMMAND", description = "Command to run while this client leads, after '--'.")
     private List<String> command = new ArrayList<>();
 
-    @Option(names = "--ttl", paramLabel = "SECONDS", defaultValue = "10", description = "Seconds after which a dead leader is replaced (default: ${DEFAULT-VALUE}).")
-    private long ttl;
+    @Mixin
+    private LockOptions options = new LockOptions();
 
     ElectCommand(Invocation invocation) {
         this.invocation = invocation;
@@ -49,14 +49,16 @@ final class ElectCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        if (value == null && spec.commandLine().getParseResult().hasMatchedOption("--ttl")) {
-            throw CommandException.usage("usage", "--ttl needs VALUE", "add VALUE to become a candidate, or remove --ttl");
+        for (String option : List.of("--ttl", "--try", "--wait", "--quiet")) {
+            if (value == null && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw CommandException.usage("usage", option + " needs VALUE", "add VALUE to become a candidate, or remove " + option);
+            }
         }
         if (value == null) {
             return showLeader();
         }
         CommandSeparator.check(spec, Stream.concat(Stream.of(name, value), command.stream()).toList(), 2, 1);
-        return new LockHolder(invocation, new LockHolder.LockRequest(LockHolder.ELECTION, name, value, ttl)).run(command);
+        return LockHolder.run(invocation, new LockHolder.LockRequest(LockHolder.ELECTION, name, value, options, command));
     }
 
     private int showLeader() throws CommandException, RequestException {
@@ -65,6 +67,6 @@ final class ElectCommand implements Callable<Integer> {
             throw new CommandException(ExitCode.NOT_FOUND, "no_candidate", "the election " + name + " has no leader and no candidate",
                     "start one with: raftctl elect " + name + " VALUE");
         }
-        return invocation.show(candidates.getFirst(), (leader, out) -> out.line(Printable.value(leader.value())));
+        return invocation.show(candidates.getFirst(), invocation.literalValues()::printValue);
     }
 }

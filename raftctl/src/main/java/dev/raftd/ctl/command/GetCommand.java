@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-@Command(name = "get", description = {"Prints the value of a key, quoted if it is not printable text.",
+@Command(name = "get", description = {
+        "Prints the value of a key and a newline. On a terminal, a value that is not printable text is quoted.",
         "With --prefix, prints all keys that start with KEY and their values, one per line.",
         "With END, prints the keys from KEY up to but excluding END in the same way."}, footer = {"",
                 "Example: raftctl get KEY --at 1h --decode yaml --for-apply | kubectl apply -f -"})
@@ -133,7 +134,7 @@ final class GetCommand implements Callable<Integer> {
 
     /// `--print-value-only` asks for the values themselves, also on a terminal.
     private ValueText values() {
-        return valuesOnly && !describe.isForced() ? ValueText.LITERAL : describe.valueText(invocation);
+        return valuesOnly && !describe.isForced() ? invocation.literalValues() : describe.valueText(invocation);
     }
 
     private boolean isRange() {
@@ -220,6 +221,8 @@ final class GetCommand implements Callable<Integer> {
         if (count) {
             return invocation.show(new CountResponse(answer.revision(), 1), KeyValueView::count);
         }
-        return invocation.show(answer, keysOnly ? KeyValueView::key : (got, out) -> KeyValueView.value(got, values(), out));
+        return invocation.show(answer, keysOnly
+                ? (got, out) -> KeyValueView.line(got.kv(), true, values(), out)
+                : (got, out) -> values().printValue(got.kv(), out));
     }
 }

@@ -13,7 +13,9 @@ import dev.raftd.ctl.command.Session.SessionDefaults;
 import dev.raftd.ctl.dev.DevFaults;
 import dev.raftd.ctl.output.Format;
 import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.output.StandardOutput;
 import dev.raftd.ctl.shell.ShellState;
+import dev.raftd.ctl.view.ValueText;
 import dev.raftd.text.TextInput;
 import dev.raftd.why.ClusterEvidence;
 import java.nio.file.Path;
@@ -66,6 +68,11 @@ final class Invocation {
 
     boolean isEtcdctlJson() {
         return format() == Format.ETCDCTL_JSON;
+    }
+
+    /// Values as they are. A terminal must not get their control characters, even if the input is no terminal.
+    ValueText literalValues() {
+        return session.isTerminal() || StandardOutput.isTerminal() ? ValueText.LITERAL : ValueText.EXACT;
     }
 
     private Duration timeout() {

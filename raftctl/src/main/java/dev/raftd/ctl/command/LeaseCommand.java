@@ -158,12 +158,12 @@ final class LeaseCommand implements Callable<Integer>, Configured {
 
         private record Renewals(Invocation invocation, CountDownLatch end) implements LeaseKeepAlive.Listener {
             @Override
-            public void renewed(LeaseResponse lease) {
+            public void renewed(LeaseResponse lease, long safeUntilNanos) {
                 invocation.show(lease, LeaseView::renewed);
             }
 
             @Override
-            public void lost() {
+            public void lost(boolean isGone) {
                 end.countDown();
             }
         }

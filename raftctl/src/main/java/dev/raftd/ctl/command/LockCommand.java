@@ -6,13 +6,15 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-@Command(name = "lock", description = {"Waits for a lock, then holds it until the command exits or you press Ctrl-C.",
-        "Exits with the command's status. If raftctl is killed, the lock is released once --ttl expires."}, footer = {"",
+@Command(name = "lock", description = {
+        "Waits for a lock, then holds it until the command and all its processes have ended, or until Ctrl-C without a command.",
+        "Exits with the command's status. If the lock is lost or raftctl is killed, all these processes are ended."}, footer = {"",
+                "Example: raftctl lock --try --quiet backup -- ./backup.sh", "",
                 "A program that was paused may have lost the lock without noticing. So the",
                 "program should send its fencing token with each write, and the receiver should",
                 "reject tokens smaller than the largest one it has seen. The token grows with",
@@ -30,8 +32,8 @@ final class LockCommand implements Callable<Integer> {
     @Parameters(index = "1..*", paramLabel = "COMMAND", description = "Command to run while the lock is held, after '--'.")
     private List<String> command = new ArrayList<>();
 
-    @Option(names = "--ttl", paramLabel = "SECONDS", defaultValue = "10", description = "Seconds after which the lock of a dead holder is released (default: ${DEFAULT-VALUE}).")
-    private long ttl;
+    @Mixin
+    private LockOptions options = new LockOptions();
 
     LockCommand(Invocation invocation) {
         this.invocation = invocation;
@@ -40,6 +42,6 @@ final class LockCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandException, RequestException {
         CommandSeparator.check(spec, Stream.concat(Stream.of(name), command.stream()).toList(), 1, 1);
-        return new LockHolder(invocation, new LockHolder.LockRequest(LockHolder.LOCK, name, "", ttl)).run(command);
+        return LockHolder.run(invocation, new LockHolder.LockRequest(LockHolder.LOCK, name, null, options, command));
     }
 }

@@ -1,141 +1,262 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.KeyValue;
+import dev.raftd.api.LeaseResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.LeaseKeepAlive;
 import dev.raftd.ctl.client.LockQueue;
 import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.job.Job;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.shell.Interrupts.Registration;
 import dev.raftd.ctl.shell.Interrupts;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/// Holds a lock or leads an election until a command exits or the user presses Ctrl-C.
-final class LockHolder {
-    /// Time between SIGTERM and SIGKILL for a command whose lock is lost.
-    private static final long GRACE_SECONDS = 2;
+/// Holds a lock or leads an election until a job ends or the user presses Ctrl-C.
+final class LockHolder implements LeaseKeepAlive.Listener {
+    /// A job whose lease is not renewed has this part of the TTL between SIGTERM and SIGKILL.
+    private static final int GRACE_DIVISOR = 5;
 
     static final String LOCK = "lock";
     static final String ELECTION = "election";
 
     private final Invocation invocation;
     private final LockRequest request;
-    private final CountDownLatch end = new CountDownLatch(1);
+    private final Cluster cluster;
+    private final LockQueue queue;
+    private final @Nullable Job job;
+    private final long startNanos = System.nanoTime();
+    /// The first reason to stop.
+    private final CompletableFuture<Stop> end = new CompletableFuture<>();
+    private volatile LockQueue.@Nullable Place place;
+    /// The holder that this client has last waited for.
+    private @Nullable KeyValue blocker;
+    private boolean isHolding;
+    private volatile @Nullable Stop loss;
 
-    /// @param kind       [#LOCK] or [#ELECTION]
-    /// @param name       name of the lock or election
-    /// @param value      text that other clients can read while this client holds the lock
-    /// @param ttlSeconds time after which the lock of a dead holder is released
-    record LockRequest(String kind, String name, String value, long ttlSeconds) {}
+    /// @param kind    [#LOCK] or [#ELECTION]
+    /// @param name    name of the lock or election
+    /// @param value   text that other clients can read; null for a [LockOwner]
+    /// @param command empty to hold the lock until Ctrl-C
+    record LockRequest(String kind, String name, @Nullable String value, LockOptions options, List<String> command) {}
 
     private record OwnedLock(String what, String name, long token, String lease) {}
 
-    LockHolder(Invocation invocation, LockRequest request) {
-        this.invocation = invocation;
-        this.request = request;
+    private enum Stop {
+        SIGNAL,
+        OUT_OF_PATIENCE,
+        DELETED,
+        NOT_RENEWED
     }
 
-    /// @param command empty to hold the lock until Ctrl-C
+    private LockHolder(Invocation invocation, LockRequest request, Cluster cluster, @Nullable Job job) {
+        this.invocation = invocation;
+        this.request = request;
+        this.cluster = cluster;
+        this.job = job;
+        queue = new LockQueue(cluster, Bytes.utf8(request.name));
+    }
+
     /// @return the command's exit status
-    int run(List<String> command) throws CommandException, RequestException {
+    static int run(Invocation invocation, LockRequest request) throws CommandException, RequestException {
         if (request.name.isEmpty()) {
             throw CommandException.usage("usage", "the name of the " + request.kind + " is empty", "check the variable that contains it");
         }
-        if (request.ttlSeconds < 1) {
-            throw CommandException.usage("usage", "--ttl must be 1 or more",
-                    "specify the number of seconds after which a dead client is replaced");
-        }
+        request.options.check();
         Cluster cluster = invocation.cluster();
-        Runnable stop = () -> {
-            end.countDown();
-            cluster.cancel();
-        };
-        try (LeaseKeepAlive lease = LeaseKeepAlive.grant(cluster, request.ttlSeconds, stop::run);
-                Registration _ = invocation.session().interrupts().on(stop);
-                Registration _ = invocation.session().isShell() ? () -> {} : Interrupts.onTermination(stop)) {
+        try (Job job = request.command.isEmpty() ? null : new Job()) {
+            return new LockHolder(invocation, request, cluster, job).run();
+        } catch (IOException e) {
+            throw new CommandException(ExitCode.IO_ERROR, "no_guard", "cannot start the process that guards the command: " + e.getMessage(),
+                    "check the limits on processes and memory, and that this user can connect to 127.0.0.1");
+        }
+    }
+
+    private int run() throws CommandException, RequestException, IOException {
+        Runnable onSignal = () -> stop(Stop.SIGNAL);
+        try (LeaseKeepAlive lease = LeaseKeepAlive.grant(cluster, request.options.ttlSeconds, this);
+                Registration _ = invocation.session().interrupts().on(onSignal);
+                Registration _ = invocation.session().isShell() ? () -> {} : Interrupts.onTermination(onSignal)) {
             try {
-                long token = acquire(cluster, lease);
-                report(new OwnedLock(request.kind, request.name, token, lease.id()), lease.ttlSeconds());
-                int status = command.isEmpty() ? holdUntilStopped() : run(command, token, lease);
-                if (lease.isLost()) {
-                    throw lost(lease);
-                }
-                return status;
+                LockQueue.Place own = acquire(lease);
+                return own == null ? refuse() : hold(own, lease);
             } finally {
                 release(lease);
             }
         } finally {
-            cluster.resume();
-        }
-    }
-
-    private long acquire(Cluster cluster, LeaseKeepAlive lease) throws CommandException, RequestException {
-        try {
-            return new LockQueue(cluster, Bytes.utf8(request.name)).await(lease.id(), Bytes.utf8(request.value));
-        } catch (RequestException e) {
-            if (lease.isLost()) {
-                throw lost(lease);
+            synchronized (this) {
+                isHolding = true; // a late timer must not cancel the next command of a shell
+                cluster.resume();
             }
-            throw e;
         }
     }
 
-    private CommandException lost(LeaseKeepAlive lease) {
-        return new CommandException(ExitCode.LOST, "lock_lost",
-                "the " + request.kind + " " + request.name + " was lost: its lease was revoked or could not be renewed within "
-                        + lease.ttlSeconds() + " s",
-                "check 'raftctl status', then try again");
+    /// Called on any thread.
+    private synchronized void stop(Stop reason) {
+        boolean isLoss = reason == Stop.DELETED || reason == Stop.NOT_RENEWED;
+        if (isLoss && loss == null) {
+            loss = reason;
+        }
+        if (!isHolding) {
+            cluster.cancel();
+        } else if (reason == Stop.OUT_OF_PATIENCE) {
+            return;
+        } else if (job != null && isLoss) {
+            job.kill(); // the next client may be starting already
+        } else if (job != null) {
+            job.terminate();
+        }
+        end.complete(reason);
+    }
+
+    /// The watch on the key is prompter, but its member may be cut off.
+    @Override
+    public boolean isIntact(Cluster renewals) throws RequestException {
+        LockQueue.Place own = place;
+        return own == null || own.confirm(renewals).isPresent();
+    }
+
+    @Override
+    public void renewed(LeaseResponse lease, long safeUntilNanos) {
+        if (job != null) {
+            job.setDeadline(safeUntilNanos - LeaseKeepAlive.ttlNanos(lease) / GRACE_DIVISOR, safeUntilNanos);
+        }
+    }
+
+    @Override
+    public void lost(boolean isGone) {
+        stop(isGone ? Stop.DELETED : Stop.NOT_RENEWED);
+    }
+
+    /// Returns null if the user's patience has ended.
+    private LockQueue.@Nullable Place acquire(LeaseKeepAlive lease) throws CommandException, RequestException {
+        try {
+            LockQueue.Place own = queue.join(lease.id(), value());
+            place = own;
+            if (!queue.await(own, this::waitFor) || (blocker != null && request.value == null && !queue.update(own, lease.id(), value()))) {
+                stop(Stop.DELETED);
+            }
+        } catch (RequestException e) {
+            if (!end.isDone()) {
+                throw e;
+            }
+        }
+        synchronized (this) {
+            isHolding = !end.isDone();
+            return switch (end.getNow(null)) {
+                case null -> place;
+                case OUT_OF_PATIENCE -> null;
+                case SIGNAL ->
+                    throw new CommandException(ExitCode.INTERRUPTED, "interrupted", "the wait for " + subject() + " was cancelled",
+                            "run the command again");
+                case DELETED, NOT_RENEWED -> throw loss("the place in the queue for " + subject(), lease);
+            };
+        }
+    }
+
+    private Bytes value() {
+        return request.value == null ? LockOwner.now(request.command).value() : Bytes.utf8(request.value);
+    }
+
+    private void waitFor(KeyValue holder) {
+        boolean isFirst = blocker == null;
+        blocker = holder;
+        Duration patience = request.options.patience();
+        long leftMillis = patience == null ? Long.MAX_VALUE : patience.minusNanos(System.nanoTime() - startNanos).toMillis();
+        if (leftMillis <= 0) {
+            stop(Stop.OUT_OF_PATIENCE);
+        } else if (isFirst) {
+            if (patience != null) {
+                CompletableFuture.delayedExecutor(leftMillis, TimeUnit.MILLISECONDS, Runnable::run)
+                        .execute(() -> stop(Stop.OUT_OF_PATIENCE));
+            }
+            notice("waiting: " + heldBy(holder));
+        }
+    }
+
+    private String heldBy(@Nullable KeyValue holder) {
+        return subject() + " is held by " + (holder == null ? "another client" : LockReport.describe(holder));
+    }
+
+    private String subject() {
+        return "the " + request.kind + " " + request.name;
+    }
+
+    private int refuse() throws CommandException {
+        if (request.options.isQuiet) {
+            return ExitCode.BUSY;
+        }
+        throw new CommandException(ExitCode.BUSY, "lock_busy", heldBy(blocker), "try again later; 'raftctl why --lock' shows the queue");
+    }
+
+    private int hold(LockQueue.Place own, LeaseKeepAlive lease) throws CommandException, IOException {
+        report(new OwnedLock(request.kind, request.name, own.token(), lease.id()), lease.ttlSeconds());
+        int status = ExitCode.OK;
+        try (Registration _ = queue.onDeletion(own, () -> stop(Stop.DELETED))::run) {
+            if (job == null) {
+                end.join();
+            } else {
+                status = runJob(job, own.token(), lease);
+            }
+        }
+        if (loss != null) {
+            throw loss(subject(), lease);
+        }
+        return status;
+    }
+
+    private int runJob(Job guarded, long token, LeaseKeepAlive lease) throws CommandException, IOException {
+        Map<String, String> environment = new HashMap<>(System.getenv());
+        ChildProcess.restore(environment);
+        environment.put("RAFTCTL_TOKEN", Long.toString(token));
+        String program = request.command.getFirst();
+        return switch (guarded.run(request.command, environment, remaining -> notice(
+                program + " has exited, but " + subject() + " is held until its processes end: " + String.join(", ", remaining)))) {
+            case Job.End.Exited(int status) -> status;
+            case Job.End.Expired _ -> throw loss(subject(), lease);
+            case Job.End.NotStarted(String reason) -> throw ChildProcess.notRun(program, reason);
+            case Job.End.Unguarded _ -> throw new CommandException(ExitCode.LOST, "guard_lost",
+                    program + " was killed, because the process that guarded it has died", "check its work, then run it again");
+        };
+    }
+
+    private CommandException loss(String what, LeaseKeepAlive lease) {
+        return loss == Stop.DELETED
+                ? new CommandException(ExitCode.LOST, "lock_lost", what + " was lost: its key was deleted, or its lease was revoked",
+                        "find out who did that, then try again")
+                : new CommandException(ExitCode.LOST, "lock_lost",
+                        what + " was lost: its lease of " + lease.ttlSeconds() + " s could not be renewed in time",
+                        "check 'raftctl status', then try again");
     }
 
     /// Prints to standard error, because standard output belongs to the command.
     private void report(OwnedLock owned, long ttlSeconds) {
-        if (invocation.isJson()) {
+        if (invocation.isJson() && !request.options.isQuiet) {
             invocation.session().err().json(owned);
-            return;
         }
-        String held = owned.what.equals(ELECTION) ? "elected leader of " + owned.name : owned.what + " " + owned.name + " held";
-        invocation.session().err().line(Printable.line(held + ", fencing token " + owned.token));
-        invocation.session().err().message("This client is the only holder unless it pauses for over " + ttlSeconds
-                + " s; use the token to reject its late writes.");
+        notice((owned.what.equals(ELECTION) ? "elected leader of " + owned.name : owned.what + " " + owned.name + " held")
+                + ", fencing token " + owned.token);
+        notice("This client is the only holder unless it pauses for over " + ttlSeconds + " s; use the token to reject its late writes.");
     }
 
-    private int holdUntilStopped() {
-        try {
-            end.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private void notice(String text) {
+        if (!request.options.isQuiet && !invocation.isJson()) {
+            invocation.session().err().message(Printable.line(text));
         }
-        return ExitCode.OK;
-    }
-
-    /// Returns only when the command has ended, even after Ctrl-C, so that the lock is not released while the command runs.
-    private int run(List<String> command, long token, LeaseKeepAlive lease) throws CommandException {
-        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-        builder.environment().put("RAFTCTL_TOKEN", Long.toString(token));
-        Process process = ChildProcess.start(builder);
-        try {
-            process.onExit().thenRun(end::countDown);
-            end.await();
-            process.descendants().forEach(ProcessHandle::destroy);
-            process.destroy();
-            while (!process.waitFor(GRACE_SECONDS, TimeUnit.SECONDS)) {
-                if (lease.isLost()) {
-                    process.descendants().forEach(ProcessHandle::destroyForcibly);
-                    process.destroyForcibly();
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        return ChildProcess.await(process);
     }
 
     private void release(LeaseKeepAlive lease) {
         if (!lease.revoke() && !lease.isLost()) {
-            invocation.session().err().message(Printable.line("raftctl: not_released: no member confirmed the release of the "
-                    + request.kind + " " + request.name + "; it will be released within " + lease.ttlSeconds() + " s"));
+            invocation.session().err().message(Printable.line("raftctl: not_released: no member confirmed the release of " + subject()
+                    + "; it will be released within " + lease.ttlSeconds() + " s"));
         }
     }
 }

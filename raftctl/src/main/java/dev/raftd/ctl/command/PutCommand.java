@@ -12,13 +12,19 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 @Command(name = "put", description = "Writes a value to a key.", footer = {"",
-        "Put '--' before a value that starts with '-': raftctl put -- KEY -1"})
+        "After '--', a value is always text, even '-' or '-1'. In a script, use:", "  raftctl put -- \"$key\" \"$value\""})
 final class PutCommand implements Callable<Integer> {
     private final Invocation invocation;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
 
     @Parameters(index = "0", paramLabel = "KEY", converter = KeyConverter.class, description = "The key, as text.")
     private Bytes key = Bytes.EMPTY;
@@ -68,15 +74,8 @@ final class PutCommand implements Callable<Integer> {
         }
         Cluster cluster = invocation.cluster();
         WriteResponse written = put(cluster, bytes);
-        if (previous) {
-            showWithPrevious(cluster, written);
-        } else {
-            invocation.show(written, KeyValueView::written);
-        }
-        if (journey) {
-            showJourney(cluster, written);
-        }
-        return ExitCode.OK;
+        int status = previous ? showWithPrevious(cluster, written) : invocation.show(written, KeyValueView::written);
+        return journey ? Math.max(status, showJourney(cluster, written)) : status;
     }
 
     private Bytes value() throws CommandException {
@@ -85,7 +84,7 @@ final class PutCommand implements Callable<Integer> {
             if (ignoreValue) {
                 throw CommandException.usage("usage", "--ignore-value and a value cannot be combined", "remove one of them");
             }
-            return new ValueSource(session.in()).of(value, file);
+            return new ValueSource(session.in()).ofLast(spec, value, file);
         }
         if (ignoreValue) {
             return Bytes.EMPTY;
@@ -111,16 +110,16 @@ final class PutCommand implements Callable<Integer> {
     /// The result of a write, with the previous value. `previous` is null if the key did not exist.
     private record PutOutput(long index, long term, long revision, @Nullable Bytes previous) {}
 
-    private void showWithPrevious(Cluster cluster, WriteResponse written) {
+    private int showWithPrevious(Cluster cluster, WriteResponse written) {
         try {
             PutOutput result = new PutOutput(written.index(), written.term(), written.revision(), previousValue(cluster, written));
-            invocation.show(result, (done, out) -> {
+            return invocation.show(result, (done, out) -> {
                 KeyValueView.written(written, out);
                 out.line("was " + (done.previous == null ? "(no key)" : Printable.word(done.previous)));
             });
         } catch (RequestException e) {
             invocation.show(written, KeyValueView::written);
-            warn("previous_not_shown", "the previous value was not read: " + e.problem().detail(),
+            return warn("previous_not_shown", "the previous value was not read: " + e.problem().detail(),
                     "try 'raftctl history " + Printable.word(key) + "'");
         }
     }
@@ -130,19 +129,21 @@ final class PutCommand implements Callable<Integer> {
         return written.existed() ? cluster.get(key, written.revision() - 1).kv().value() : null;
     }
 
-    /// Reports failures, including Ctrl-C, without changing the exit status, because the write itself has succeeded.
-    private void showJourney(Cluster cluster, WriteResponse written) {
+    private int showJourney(Cluster cluster, WriteResponse written) {
         try {
             JourneyCommand.show(invocation, new JourneySurvey(cluster).fetch(written));
+            return ExitCode.OK;
         } catch (RequestException e) {
-            warn("journey_not_shown", "its journey cannot be shown: " + e.problem().detail(),
+            return warn("journey_not_shown", "its journey cannot be shown: " + e.problem().detail(),
                     "try 'raftctl journey " + written.index() + "'");
         } catch (CommandException e) {
-            warn("journey_not_shown", e.sentence(), e.next());
+            return warn("journey_not_shown", e.sentence(), e.next());
         }
     }
 
-    private void warn(String code, String sentence, String next) {
+    /// The status of the failure itself would say that nothing was applied.
+    private int warn(String code, String sentence, String next) {
         invocation.session().err().message(Printable.line("raftctl: " + code + ": the write is applied, but " + sentence + "; " + next));
+        return ExitCode.INCOMPLETE;
     }
 }

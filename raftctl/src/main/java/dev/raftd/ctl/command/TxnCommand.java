@@ -91,7 +91,7 @@ final class TxnCommand implements Callable<Integer> {
         if (invocation.isEtcdctlJson()) {
             invocation.showJson(EtcdctlJson.transaction(response));
         } else {
-            invocation.show(report, (done, out) -> KeyResultView.transaction(transaction, done, out));
+            invocation.show(report, (done, out) -> KeyResultView.transaction(transaction, done, invocation.literalValues(), out));
         }
         return report.succeeded() ? ExitCode.OK : ExitCode.COMPARE_FAILED;
     }

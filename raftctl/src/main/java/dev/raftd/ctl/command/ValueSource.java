@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 
 /// Reads a value from an argument, standard input or a file.
 ///
@@ -24,6 +25,11 @@ record ValueSource(@Nullable InputStream in) {
             return FileArgument.isInput(file) ? ofInput() : ofFile(file);
         }
         return "-".equals(argument) ? ofInput() : Bytes.utf8(argument);
+    }
+
+    /// For a VALUE that is the last parameter. After `--`, it is text even if it is `-`.
+    Bytes ofLast(CommandSpec spec, @Nullable String argument, @Nullable Path file) throws CommandException {
+        return argument != null && file == null && CommandSeparator.wordsAfter(spec) > 0 ? Bytes.utf8(argument) : of(argument, file);
     }
 
     private Bytes ofInput() throws CommandException {

@@ -1,13 +1,14 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.KeyChange;
-import dev.raftd.api.KeyValue;
 import dev.raftd.api.RangeResponse;
 import dev.raftd.api.WatchFrame;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.KeySelection;
 import dev.raftd.ctl.client.KeyWatch;
+import dev.raftd.ctl.client.ReportedKeys;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.shell.Interrupts.Registration;
@@ -33,13 +34,16 @@ import picocli.CommandLine.Spec;
                 + " repeating a change."}, footer = {"",
                         "With a command after '--', runs the command for each change. The command",
                         "receives the new value on standard input, and the environment variables",
-                        "RAFTCTL_EVENT (put or delete), RAFTCTL_KEY and RAFTCTL_REVISION.", "",
-                        "'watch KEY END' is short for --end END, unless END is the name of a program.", "",
+                        "RAFTCTL_EVENT (put or delete), RAFTCTL_KEY and RAFTCTL_REVISION.",
+                        "If the command fails, the watch ends with its status.", "",
+                        "'watch KEY END' is short for --end END.", "",
                         "Examples:",
                         "  raftctl watch config -- systemctl reload app",
                         "  raftctl watch --prefix '' -- ./any-key-changed.sh"})
 final class WatchCommand implements Callable<Integer> {
     private final Invocation invocation;
+    private final ReportedKeys reported = new ReportedKeys();
+    private volatile boolean isInterrupted;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -57,10 +61,14 @@ final class WatchCommand implements Callable<Integer> {
     @Option(names = "--end", paramLabel = "END", description = "Watch the keys from KEY up to but excluding END.")
     private @Nullable String end;
 
-    @Option(names = {"--from", "--rev"}, paramLabel = "REVISION", description = "First revision to print (default: only new changes).")
+    @Option(names = "--from", paramLabel = "REVISION", description = "First revision to print (default: only new changes).")
     private @Nullable Long from;
 
-    @Option(names = "--initial", description = "Print the current keys and values first.")
+    @Option(names = "--rev", paramLabel = "REVISION", description = "etcdctl's option: like --from, but 0 means only new changes.")
+    private long revision;
+
+    @Option(names = "--initial", description = "Print the current keys and values first. If changes are compacted before they "
+            + "are reported, read the keys again, and report how they differ.")
     private boolean initial;
 
     @Option(names = {"--prev", "--prev-kv"}, description = "Also print the previous value of each key.")
@@ -78,9 +86,12 @@ final class WatchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        if (end == null && !prefix && secondWordIsRangeEnd()) {
-            end = command.removeFirst();
+        takeEnd();
+        if (revision < 0 || (revision > 0 && from != null)) {
+            throw CommandException.usage("usage", revision < 0 ? "--rev must be 0 or more" : "--rev and --from cannot be combined",
+                    "see 'raftctl watch --help'");
         }
+        from = revision > 0 ? (Long) revision : from;
         if (end != null && (prefix || initial)) {
             throw CommandException.usage("usage", (prefix ? "--prefix" : "--initial") + " and END cannot be combined",
                     "remove one of them");
@@ -102,7 +113,10 @@ final class WatchCommand implements Callable<Integer> {
             throw CommandException.usage("usage", "only one of these is allowed: --initial, --from", "see 'raftctl watch --help'");
         }
         Cluster cluster = invocation.cluster();
-        try (Registration _ = invocation.session().interrupts().on(cluster::cancel)) {
+        try (Registration _ = invocation.session().interrupts().on(() -> {
+            isInterrupted = true;
+            cluster.cancel();
+        })) {
             Long after = from == null ? null : (Long) Math.max(0, from - 1);
             do {
                 after = initial ? (Long) showCurrentKeys(cluster) : after;
@@ -113,21 +127,16 @@ final class WatchCommand implements Callable<Integer> {
         }
     }
 
-    /// etcdctl reads the second word as the end of a range. Scripts for raftctl may name a program there, without `--`.
-    private boolean secondWordIsRangeEnd() {
-        List<String> line = spec.commandLine().getParseResult().originalArgs();
-        int separator = line.indexOf("--");
-        int wordsAfterSeparator = separator < 0 ? 0 : line.size() - separator - 1;
-        if (command.size() - wordsAfterSeparator != 1) {
-            return false;
+    /// As for etcdctl, a second word before `--` is the end of a range, and an empty one is none.
+    private void takeEnd() throws CommandException {
+        int wordsBeforeSeparator = command.size() - CommandSeparator.wordsAfter(spec);
+        if (wordsBeforeSeparator > (end == null && !prefix ? 1 : 0)) {
+            throw CommandException.usage("usage", "too many arguments: '" + String.join("' '", command) + "'", "put -- before a command");
         }
-        String word = command.getFirst();
-        if (!ChildProcess.isProgram(word, invocation.session().environment())) {
-            return true;
+        if (wordsBeforeSeparator == 1) {
+            String word = command.removeFirst();
+            end = word.isEmpty() ? null : word;
         }
-        invocation.session().err().message(Printable.line("raftctl: '" + word + "' is a program and runs for each change; put -- before it,"
-                + " or use --end for the end of a range"));
-        return false;
     }
 
     private Bytes key() {
@@ -140,8 +149,10 @@ final class WatchCommand implements Callable<Integer> {
     private boolean follow(Cluster cluster, @Nullable Long after) throws CommandException, RequestException {
         KeyWatch.Keys keys = new KeyWatch.Keys(key(), prefix, showPrevious || diff.isOn(), end == null ? null : Bytes.utf8(end));
         try (KeyWatch watch = new KeyWatch(cluster, keys, after, this::reportDisconnect)) {
-            for (WatchFrame frame = watch.next(); frame != null && !invocation.out().isBroken(); frame = watch.next()) {
+            for (WatchFrame frame = watch.next(); frame != null; frame = isWanted() ? watch.next() : null) {
                 if (frame.compacted() != null && initial) {
+                    invocation.session().err().message("raftctl: changes before revision " + frame.compacted()
+                            + " have been compacted; reading the keys again to report how they differ");
                     return false;
                 }
                 if (frame.compacted() != null) {
@@ -150,47 +161,73 @@ final class WatchCommand implements Callable<Integer> {
                             "use --initial to read the keys first");
                 }
                 for (KeyChange change : frame.changes()) {
-                    show(change);
+                    report(change, change.revision());
                 }
             }
             return true;
         }
     }
 
-    /// Prints the current keys.
+    private boolean isWanted() {
+        return !isInterrupted && !invocation.out().isBroken();
+    }
+
+    /// Prints how the current keys differ from those that were reported.
     ///
     /// @return the revision at which they were read
     private long showCurrentKeys(Cluster cluster) throws CommandException, RequestException {
-        RangeResponse keys = cluster.range(KeySelection.of(key()), prefix ? Long.MAX_VALUE : 1);
-        for (KeyValue kv : keys.kvs()) {
-            if (prefix || kv.key().equals(key())) {
-                // a diff would take version 1 for a new key
-                show(new KeyChange(kv.key(), kv.value(), kv.modRevision(), diff.isOn() ? 0 : kv.version(),
-                        kv.lease() == 0 ? null : Long.toHexString(kv.lease()),
-                        null));
-            }
+        RangeResponse keys = currentKeys(cluster);
+        for (KeyChange change : reported.changesTo(keys)) {
+            // a diff would take version 1 for a new key
+            report(diff.isOn() ? new KeyChange(change.key(), change.value(), change.revision(), 0, change.lease(), null) : change, 0);
         }
         return keys.revision();
+    }
+
+    private RangeResponse currentKeys(Cluster cluster) throws RequestException {
+        while (true) {
+            try {
+                RangeResponse keys = cluster.range(KeySelection.of(key()), prefix ? Long.MAX_VALUE : 1);
+                return new RangeResponse(keys.index(), keys.revision(),
+                        keys.kvs().stream().filter(kv -> prefix || kv.key().equals(key())).toList(), null);
+            } catch (RequestException e) {
+                // after a compaction between two pages, a later revision serves as well
+                if (!e.is(ErrorCode.REVISION_COMPACTED)) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private void reportDisconnect(RequestException e) {
         invocation.session().err().message(Printable.line("raftctl: " + e.problem().detail() + "; reconnecting"));
     }
 
-    private void show(KeyChange change) throws CommandException {
+    /// @param resumeAt the revision from which another watch would report this change again; 0 for none
+    private void report(KeyChange change, long resumeAt) throws CommandException {
+        if (!isWanted()) {
+            return;
+        }
         if (diff.isOn()) {
             DiffOutput.watched(invocation, change, diff.showsSecrets());
-            return;
-        }
-        if (command.isEmpty()) {
+        } else if (command.isEmpty()) {
             invocation.show(change, (shown, out) -> KeyValueView.change(shown, describe.valueText(invocation), out));
-            return;
+        } else {
+            run(change, resumeAt);
         }
+        if (initial) {
+            reported.add(change);
+        }
+    }
+
+    private void run(KeyChange change, long resumeAt) throws CommandException {
         Bytes value = change.value();
+        String event = value == null ? "delete" : "put";
+        String key = change.key().asUtf8();
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO().redirectInput(Redirect.PIPE);
         Map<String, String> environment = builder.environment();
-        environment.put("RAFTCTL_EVENT", value == null ? "delete" : "put");
-        environment.put("RAFTCTL_KEY", Printable.word(change.key()));
+        environment.put("RAFTCTL_EVENT", event);
+        environment.put("RAFTCTL_KEY", key == null || key.contains("\0") ? Printable.quoted(change.key()) : key);
         environment.put("RAFTCTL_REVISION", Long.toString(change.revision()));
         Process process = ChildProcess.start(builder);
         try (OutputStream in = process.getOutputStream()) {
@@ -200,9 +237,12 @@ final class WatchCommand implements Callable<Integer> {
         }
         int status = ChildProcess.await(process);
         if (status != 0) {
-            invocation.session().err()
-                    .message(Printable.line("raftctl: command_failed: " + command.getFirst() + " exited with status " + status
-                            + " at revision " + change.revision() + "; the watch continues"));
+            throw new CommandException(status, "command_failed",
+                    command.getFirst() + " exited with status " + status + " for the " + event + " of " + Printable.word(change.key())
+                            + " at revision " + change.revision(),
+                    resumeAt == 0
+                            ? "correct that, then empty the command's copy of the keys, and watch again"
+                            : "correct that, then continue with --from " + resumeAt + (initial ? " instead of --initial" : ""));
         }
     }
 }

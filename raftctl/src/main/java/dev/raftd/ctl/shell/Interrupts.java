@@ -34,11 +34,16 @@ public final class Interrupts {
         return () -> Signals.unregister(signal.name(), previous);
     }
 
-    /// Runs the action on SIGTERM instead of terminating the process, until the registration is closed.
+    /// Runs the action on SIGTERM and SIGHUP instead of terminating the process, until the registration is closed. Under `nohup`, SIGHUP
+    /// stays ignored.
     public static Registration onTermination(Runnable action) {
         IgnoredSignals.restore();
         Object previous = Signals.register("TERM", action);
-        return () -> Signals.unregister("TERM", previous);
+        Object previousHangUp = Signals.register("HUP", action);
+        return () -> {
+            Signals.unregister("HUP", previousHangUp);
+            Signals.unregister("TERM", previous);
+        };
     }
 
     /// Forwards the signal to the terminal's current handler. JLine could do this itself, but it briefly restores the process's previous

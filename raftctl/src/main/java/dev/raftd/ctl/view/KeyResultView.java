@@ -4,13 +4,13 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.api.KeyValue;
 import dev.raftd.ctl.client.EtcdGateway;
-import dev.raftd.ctl.client.KvOperation;
+import dev.raftd.ctl.client.KeyResult;
+import dev.raftd.ctl.client.KeyTransaction;
 import dev.raftd.ctl.client.KvOperation.DeleteKeys;
 import dev.raftd.ctl.client.KvOperation.GetKeys;
 import dev.raftd.ctl.client.KvOperation.KeyDetail;
 import dev.raftd.ctl.client.KvOperation.PutKey;
-import dev.raftd.ctl.client.KeyResult;
-import dev.raftd.ctl.client.KeyTransaction;
+import dev.raftd.ctl.client.KvOperation;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class KeyResultView {
         keys(operation, report.result(), values, out);
     }
 
-    public static void transaction(KeyTransaction transaction, TransactionReport report, LineOutput out) {
+    public static void transaction(KeyTransaction transaction, TransactionReport report, ValueText values, LineOutput out) {
         out.line((report.succeeded() ? "all conditions held" : "a condition did not hold") + "  revision " + report.revision());
         List<KvOperation> operations = report.succeeded() ? transaction.then() : transaction.otherwise();
         for (int i = 0; i < operations.size(); i++) {
@@ -56,7 +56,7 @@ public final class KeyResultView {
             } else if (result.kvs() != null && result.kvs().isEmpty()) {
                 out.line("(no key found)");
             }
-            keys(operations.get(i), result, ValueText.LITERAL, out);
+            keys(operations.get(i), result, values, out);
         }
     }
 
@@ -65,7 +65,7 @@ public final class KeyResultView {
         if (result.count() != null) {
             out.line(result.count().toString());
         } else if (operation instanceof GetKeys get) {
-            Objects.requireNonNull(result.kvs()).forEach(kv -> out.line(line(kv, get.detail(), values)));
+            Objects.requireNonNull(result.kvs()).forEach(kv -> print(kv, get.detail(), values, out));
         } else if (previous != null && operation instanceof DeleteKeys) {
             previous.forEach(kv -> out.line(Printable.word(kv.key()) + " was " + Printable.word(kv.value())));
         } else if (previous != null) {
@@ -73,11 +73,11 @@ public final class KeyResultView {
         }
     }
 
-    private static String line(KeyValue kv, KeyDetail detail, ValueText values) {
-        return switch (detail) {
-            case KEYS -> Printable.word(kv.key());
-            case VALUES -> values.lines(kv.key(), kv.value());
-            case ALL, COUNT -> Printable.word(kv.key()) + " " + values.word(kv.key(), kv.value());
-        };
+    private static void print(KeyValue kv, KeyDetail detail, ValueText values, LineOutput out) {
+        if (detail == KeyDetail.VALUES) {
+            values.printValue(kv, out);
+        } else {
+            KeyValueView.line(kv, detail == KeyDetail.KEYS, values, out);
+        }
     }
 }

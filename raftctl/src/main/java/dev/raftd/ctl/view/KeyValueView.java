@@ -3,7 +3,6 @@ package dev.raftd.ctl.view;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.CountResponse;
 import dev.raftd.api.DeleteResponse;
-import dev.raftd.api.GetResponse;
 import dev.raftd.api.KeyChange;
 import dev.raftd.api.KeyValue;
 import dev.raftd.api.RangeResponse;
@@ -20,20 +19,16 @@ public final class KeyValueView {
 
     private KeyValueView() {}
 
-    public static void value(GetResponse answer, ValueText values, LineOutput out) {
-        out.line(values.lines(answer.kv().key(), answer.kv().value()));
-    }
-
-    public static void key(GetResponse answer, LineOutput out) {
-        out.line(Printable.word(answer.kv().key()));
-    }
-
     public static void count(CountResponse answer, LineOutput out) {
         out.line(Long.toString(answer.count()));
     }
 
     public static void line(KeyValue kv, boolean keysOnly, ValueText values, LineOutput out) {
-        out.line(Printable.word(kv.key()) + (keysOnly ? "" : " " + values.word(kv.key(), kv.value())));
+        if (keysOnly) {
+            values.printKey(kv.key(), out);
+        } else {
+            out.line(Printable.word(kv.key()) + " " + values.word(kv.key(), kv.value()));
+        }
     }
 
     public static void range(RangeResponse answer, ValueText values, LineOutput out) {

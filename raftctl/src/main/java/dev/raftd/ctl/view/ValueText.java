@@ -1,11 +1,18 @@
 package dev.raftd.ctl.view;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.KeyValue;
+import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
+import java.util.Arrays;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Whether values are printed literally, or Kubernetes objects are described instead. All results are safe to print.
+/// Whether values are printed literally, or Kubernetes objects are described instead. All results are safe for a terminal,
+/// except those of [#EXACT].
 public enum ValueText {
+    /// For a program: a key or a value on a line of its own is never quoted.
+    EXACT,
     LITERAL,
     DESCRIBE_REGISTRY,
     DESCRIBE_ALL;
@@ -16,6 +23,24 @@ public enum ValueText {
     String word(Bytes key, Bytes value) {
         StoredObject object = object(key, value);
         return object == null ? Printable.word(value) : Printable.line("(" + object.summary() + ", " + value.size() + " bytes)");
+    }
+
+    void printKey(Bytes key, LineOutput out) {
+        print(key, () -> Printable.word(key), out);
+    }
+
+    public void printValue(KeyValue kv, LineOutput out) {
+        print(kv.value(), () -> lines(kv.key(), kv.value()), out);
+    }
+
+    private void print(Bytes bytes, Supplier<String> text, LineOutput out) {
+        if (this == EXACT) {
+            byte[] line = Arrays.copyOf(bytes.array(), bytes.size() + 1);
+            line[bytes.size()] = '\n';
+            out.raw(line);
+        } else {
+            out.line(text.get());
+        }
     }
 
     /// The value on lines of its own.

@@ -142,14 +142,16 @@ class CommandsTest {
     }
 
     @Test
-    void watchReadsASecondWordAsTheEndOfARangeUnlessItIsAProgram() {
+    void watchReadsItsArgumentsAsEtcdctlDoes() {
         run("watch", "a", "c");
         run("watch", "a", "/d", "--", "true");
         run("watch", "a", "--", "c");
-        Run program = run("watch", "a", "/bin/sh");
-        assertThat(member.requests()).extracting(request -> String.valueOf(request.getTarget()))
-                .containsExactly("/v1/watch?key=a&end=c", "/v1/watch?key=a&end=%2Fd", "/v1/watch?key=a", "/v1/watch?key=a");
-        assertThat(program.err()).contains("'/bin/sh' is a program");
+        run("watch", "a", "sh");
+        run("watch", "a", "", "--rev", "0");
+        run("watch", "a", "--rev", "5");
+        assertThat(member.requests()).extracting(request -> String.valueOf(request.getTarget())).containsExactly("/v1/watch?key=a&end=c",
+                "/v1/watch?key=a&end=%2Fd", "/v1/watch?key=a", "/v1/watch?key=a&end=sh", "/v1/watch?key=a", "/v1/watch?key=a&after=4");
+        assertThat(run("watch", "--prefix", "a", "reload").err()).contains("put -- before a command");
     }
 
     @Test
@@ -298,9 +300,9 @@ class CommandsTest {
     }
 
     @Test
-    void putSucceedsWithoutThePreviousValue() {
+    void putWithoutThePreviousValueIsIncomplete() {
         member.on("PUT /v1/kv/k", Samples.WRITTEN).refuse("GET /v1/kv/k?revision=6", ErrorCode.REVISION_COMPACTED, null);
-        assertThat(run("put", "--prev", "k", "v")).isEqualTo(new Run(0, "revision 7  index 12  term 3\n",
+        assertThat(run("put", "--prev", "k", "v")).isEqualTo(new Run(8, "revision 7  index 12  term 3\n",
                 "raftctl: previous_not_shown: the write is applied, but the previous value was not read: test rejection;"
                         + " try 'raftctl history k'\n"));
     }

@@ -45,6 +45,7 @@ class StoreReportsTest {
         member.refuse("GET /v1/leases/c", ErrorCode.LEASE_NOT_FOUND, null);
         assertThat(why("why", "--lock", "job").out()).isEqualTo("""
                 job is held by client job/b; 1 client is waiting
+                its host, user and age are unknown
 
                 CLIENT  TOKEN  LEASE ENDS IN  RENEWED  VALUE
                 job/b       5  2 of 10 s      8 s ago  host-b
@@ -62,13 +63,15 @@ class StoreReportsTest {
 
     /// Keys of the lock `job/night` and of applications can also start with `job/`.
     @Test
-    void otherKeysWithTheSamePrefixAreNotClients() {
+    void otherKeysWithTheSamePrefixAreClients() {
         KeyValue other = new KeyValue(Bytes.utf8("job/night/d"), Bytes.EMPTY, 3, 3, 1, 0xd);
         KeyValue plain = new KeyValue(Bytes.utf8("job/0"), Bytes.EMPTY, 4, 4, 1, 0);
         member.on("GET /v1/kv?prefix=job%2F&limit=1000&serializable=false",
                 new RangeResponse(9, 9, List.of(plain, client(0xa, 8), other), null));
         lease("a", 9);
-        assertThat(why("why", "--lock", "job").out()).startsWith("job is held by client job/a; no client is waiting");
+        member.refuse("GET /v1/leases/d", ErrorCode.LEASE_NOT_FOUND, null);
+        assertThat(why("why", "--lock", "job").out()).startsWith("job is held by the key job/0, which has no lease; 1 client is waiting")
+                .contains("never expires");
     }
 
     @Test

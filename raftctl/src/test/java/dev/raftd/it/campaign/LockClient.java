@@ -65,8 +65,11 @@ final class LockClient implements Callable<Void> {
         try {
             long sentNanos = System.nanoTime();
             LeaseResponse lease = cluster.grantLease(TTL_SECONDS);
-            long token = new LockQueue(cluster, Bytes.utf8(name)).await(lease.id(), Bytes.utf8("client"));
-            hold(cluster, lease, token, sentNanos);
+            LockQueue queue = new LockQueue(cluster, Bytes.utf8(name));
+            LockQueue.Place place = queue.join(lease.id(), Bytes.utf8("client"));
+            if (queue.await(place, _ -> {})) {
+                hold(cluster, lease, place.token(), sentNanos);
+            }
         } catch (RequestException e) {
             // caused by a fault; the lease expires by itself
         }

@@ -107,7 +107,9 @@ final class ModelledStore implements AutoCloseable {
             }
             Bytes key = isNew ? keys.getLast() : oneOf(keys);
             long lease = leases.isEmpty() || random.nextInt(3) > 0 ? 0 : oneOf(leases);
-            writes.add(!isNew && random.nextBoolean() ? Write.deletion(key) : new Write(key, odd(random.nextInt(9) == 0 ? "" : "v" + i), lease));
+            writes.add(!isNew && random.nextBoolean()
+                    ? Write.deletion(key)
+                    : new Write(key, odd(random.nextInt(9) == 0 ? "" : "v" + i), lease));
         }
         write(writes);
     }
@@ -130,7 +132,7 @@ final class ModelledStore implements AutoCloseable {
                 bytes = 0;
             }
             batch.put(write.key(), write);
-            bytes += write.value() == null ? 0 : write.value().size();
+            bytes += write.key().size() + (write.value() == null ? 0 : write.value().size());
         }
         commit(List.copyOf(batch.values()));
     }
@@ -177,26 +179,41 @@ final class ModelledStore implements AutoCloseable {
     }
 
     Answer raftctl(String... words) {
-        return run(Bytes.EMPTY, () -> {}, words);
+        return run(Bytes.EMPTY, () -> {}, null, words);
     }
 
     Answer raftctlWithInput(Bytes input, String... words) {
-        return run(input, () -> {}, words);
+        return run(input, () -> {}, null, words);
     }
 
     /// Runs the action when the command first prints, which is before it reads its second page if it streams.
     Answer raftctlDuring(Runnable action, String... words) {
-        return run(Bytes.EMPTY, action, words);
+        return run(Bytes.EMPTY, action, null, words);
     }
 
-    private Answer run(Bytes input, Runnable atFirstOutput, String... words) {
+    /// Like [#raftctlDuring], but the output breaks after the line that contains the text.
+    Answer raftctlUntil(String text, Runnable action, String... words) {
+        return run(Bytes.EMPTY, action, text, words);
+    }
+
+    private Answer run(Bytes input, Runnable atFirstOutput, String lastText, String... words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream() {
+            private boolean isBroken;
+
             @Override
             public synchronized void write(byte[] bytes, int offset, int length) {
                 if (size() == 0 && length > 0) {
                     atFirstOutput.run();
                 }
                 super.write(bytes, offset, length);
+                isBroken |= lastText != null && new String(bytes, offset, length, UTF_8).contains(lastText);
+            }
+
+            @Override
+            public void flush() throws IOException {
+                if (isBroken) {
+                    throw new IOException("Broken pipe");
+                }
             }
         };
         ByteArrayOutputStream err = new ByteArrayOutputStream();
