@@ -2,14 +2,17 @@ package dev.raftd.ctl.command;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
+import dev.raftd.api.LeasesResponse.GrantedLease;
 import dev.raftd.api.RangeResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.KeySelection;
 import dev.raftd.ctl.client.RequestException;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -19,8 +22,9 @@ import picocli.CommandLine.Parameters;
                 "Example: raftctl export config/ > config.jsonl"})
 final class ExportCommand implements Callable<Integer> {
     private final Invocation invocation;
-    /// TTLs by lease id.
-    private final Map<Long, Long> ttlSeconds = new HashMap<>();
+    /// TTLs by lease id; null until a key has a lease.
+    private @Nullable Map<Long, Long> ttlSeconds;
+    private long withEndedLease;
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Export only keys that start with this text.")
     private String prefix = "";
@@ -47,22 +51,33 @@ final class ExportCommand implements Callable<Integer> {
             keys = keys.at(page.revision());
             next = page.next();
         } while (next != null);
+        if (withEndedLease > 0) {
+            invocation.session().err().message("raftctl: " + withEndedLease + " of the exported keys have a lease that has ended since; "
+                    + "'import --detach-ended-leases' writes them");
+        }
         return ExitCode.OK;
     }
 
-    /// Omits keys whose lease has ended, because they have been deleted in the meantime.
     private void print(Cluster cluster, RangeResponse page) throws RequestException {
-        if (page.kvs().stream().anyMatch(kv -> kv.lease() != 0 && !ttlSeconds.containsKey(kv.lease()))) {
-            cluster.leases().leases().forEach(lease -> ttlSeconds.put(Long.parseUnsignedLong(lease.id(), 16), lease.ttlSeconds()));
+        List<ExportedKey> lines = new ArrayList<>();
+        for (KeyValue kv : page.kvs()) {
+            lines.add(kv.lease() == 0
+                    ? new ExportedKey(kv.key(), kv.value(), null, null)
+                    : new ExportedKey(kv.key(), kv.value(), Long.toHexString(kv.lease()), ttl(cluster, kv.lease())));
         }
-        List<ExportedKey> lines = page.kvs().stream().filter(kv -> kv.lease() == 0 || ttlSeconds.containsKey(kv.lease())).map(this::line)
-                .toList();
         if (!lines.isEmpty()) {
             invocation.out().jsonLines(lines);
         }
     }
 
-    private ExportedKey line(KeyValue kv) {
-        return new ExportedKey(kv.key(), kv.value(), kv.lease() == 0 ? null : Long.toHexString(kv.lease()), ttlSeconds.get(kv.lease()));
+    /// Null if the lease has ended. One list is enough, because it is newer than the exported revision.
+    private @Nullable Long ttl(Cluster cluster, long lease) throws RequestException {
+        if (ttlSeconds == null) {
+            ttlSeconds = cluster.leases().leases().stream()
+                    .collect(Collectors.toMap(each -> Long.parseUnsignedLong(each.id(), 16), GrantedLease::ttlSeconds));
+        }
+        Long ttl = ttlSeconds.get(lease);
+        withEndedLease += ttl == null ? 1 : 0;
+        return ttl;
     }
 }

@@ -7,6 +7,6 @@ import org.jspecify.annotations.Nullable;
 /// A line of an export: a key, its value, and its lease.
 ///
 /// @param lease      hexadecimal; null for none
-/// @param ttlSeconds the TTL of the lease; null for none
+/// @param ttlSeconds the TTL of the lease; null for none, or if the lease has ended
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record ExportedKey(Bytes key, Bytes value, @Nullable String lease, @Nullable Long ttlSeconds) {}

@@ -3,16 +3,18 @@ package dev.raftd.ctl.command;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.KeyValue;
-import dev.raftd.api.TxnRequest;
 import dev.raftd.api.TxnRequest.TxnOperation;
+import dev.raftd.api.TxnRequest;
 import dev.raftd.api.TxnResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.EtcdGateway;
 import dev.raftd.ctl.client.KeySelection;
-import dev.raftd.ctl.client.KvOperation;
 import dev.raftd.ctl.client.KvOperation.PutKey;
+import dev.raftd.ctl.client.KvOperation;
+import dev.raftd.ctl.client.LiveLeases;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.command.ImportReader.MalformedExportException;
+import dev.raftd.ctl.output.Printable;
 import dev.raftd.text.InvalidTextException;
 import dev.raftd.text.TextInput;
 import java.io.IOException;
@@ -31,7 +33,8 @@ import picocli.CommandLine.Parameters;
                 + "Consul's /v1/kv/?recurse. The field names show whether a value is base64.",
         "Can be repeated safely, for example after an error. Keys that already have the right value are not written again."}, footer = {"",
                 "Leases are granted again with the same id and TTL. If no client renews a lease,",
-                "it expires and its keys are deleted.",
+                "it expires and its keys are deleted. A lease without a TTL in the file cannot",
+                "be granted. If it does not exist, its keys are skipped, and the status is 8.",
                 "",
                 "Example: raftctl import config.jsonl"})
 final class ImportCommand implements Callable<Integer> {
@@ -46,6 +49,8 @@ final class ImportCommand implements Callable<Integer> {
     private int batchBytes;
     private long written;
     private long unchanged;
+    private long skipped;
+    private Bytes lastSkipped = Bytes.EMPTY;
     private long revision;
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "FILE", description = "File to read (default: standard input).")
@@ -54,16 +59,29 @@ final class ImportCommand implements Callable<Integer> {
     @Option(names = "--empty-values", description = "Accept an export of etcdctl in which no key has a value.")
     private boolean emptyValues;
 
+    @Option(names = "--detach-ended-leases", description = "Write keys whose lease has ended, without a lease (default: skip them).")
+    private boolean detachEndedLeases;
+
     ImportCommand(Invocation invocation) {
         this.invocation = invocation;
     }
 
-    private record ImportSummary(long written, long unchanged, long leases, long revision) {}
+    private record ImportSummary(long written, long unchanged, long skipped, long leases, long revision) {}
 
     @Override
     public Integer call() throws CommandException, RequestException {
         Cluster cluster = invocation.cluster();
-        ImportReader reader = new ImportReader(emptyValues, key -> add(cluster, key));
+        LiveLeases leases = new LiveLeases(cluster);
+        ImportReader reader = new ImportReader(emptyValues, key -> {
+            if (key.lease() == null || key.ttlSeconds() != null || isUsable(key.lease(), leases)) {
+                add(cluster, key);
+            } else if (detachEndedLeases) {
+                add(cluster, new ExportedKey(key.key(), key.value(), null, null));
+            } else {
+                skipped++;
+                lastSkipped = key.key();
+            }
+        });
         String source = FileArgument.isInput(file) ? "standard input" : file.toString();
         try (TextInput input = TextInput.of(FileArgument.open(invocation.session(), file), source)) {
             reader.read(input);
@@ -74,9 +92,29 @@ final class ImportCommand implements Callable<Integer> {
             throw FileDownload.ioError("cannot read " + source, e);
         }
         reader.warnings().forEach(warning -> invocation.session().err().message("raftctl: warning: " + warning));
-        return invocation.show(new ImportSummary(written, unchanged, grantedLeases.size(), revision),
+        invocation.show(new ImportSummary(written, unchanged, skipped, grantedLeases.size(), revision),
                 (done, out) -> out.line(
                         "wrote " + done.written + " keys, " + done.unchanged + " were unchanged  revision " + done.revision));
+        if (skipped > 0) {
+            throw new CommandException(ExitCode.INCOMPLETE, "keys_skipped",
+                    skipped + " keys, such as " + Printable.word(lastSkipped)
+                            + ", were not written: their lease has ended, so they may stand "
+                            + "for a lock or a service that is gone",
+                    "to write them as keys that never expire, import again with --detach-ended-leases");
+        }
+        if (reader.keysWithFlags() > 0) {
+            throw new CommandException(ExitCode.INCOMPLETE, "flags_dropped",
+                    reader.keysWithFlags() + " keys were written without Consul's flags, because keys have no such field",
+                    "if your programs need the flags, put them into the values");
+        }
+        return ExitCode.OK;
+    }
+
+    /// Whether a key can have this lease without granting it. An earlier line may have its TTL, and still wait in the batch.
+    private boolean isUsable(String lease, LiveLeases leases) throws RequestException {
+        return lease.equals("0") || grantedLeases.contains(lease)
+                || batch.values().stream().anyMatch(key -> lease.equals(key.lease()) && key.ttlSeconds() != null)
+                || leases.contains(KvOperation.leaseId(lease));
     }
 
     private CommandException malformed(String sentence) {
@@ -103,9 +141,9 @@ final class ImportCommand implements Callable<Integer> {
             return;
         }
         TxnResponse done = retryIfLeaseEnded(() -> putBatch(cluster));
-        long skipped = done.results().stream().filter(result -> result.txn() != null && result.txn().succeeded()).count();
-        unchanged += skipped;
-        written += batch.size() - skipped;
+        long same = done.results().stream().filter(result -> result.txn() != null && result.txn().succeeded()).count();
+        unchanged += same;
+        written += batch.size() - same;
         revision = done.revision();
         batch.clear();
         batchBytes = 0;

@@ -55,6 +55,7 @@ final class ImportReader {
     private final boolean allowsNoValues;
     private boolean hasSeenValue;
     private int line;
+    private long keysWithFlags;
 
     /// @param allowsNoValues whether to accept an export of etcdctl in which no key has a value
     ImportReader(boolean allowsNoValues, KeyConsumer consumer) {
@@ -62,9 +63,13 @@ final class ImportReader {
         this.consumer = consumer;
     }
 
-    /// What the export contains but the store cannot keep.
     List<String> warnings() {
         return List.copyOf(warnings);
+    }
+
+    /// The number of keys whose flags in Consul are not 0.
+    long keysWithFlags() {
+        return keysWithFlags;
     }
 
     void read(TextInput input) throws IOException, MalformedExportException, RequestException {
@@ -181,10 +186,9 @@ final class ImportReader {
     }
 
     private void etcdKey(JsonNode kv) throws MalformedExportException, RequestException {
-        if (kv.path("lease").asLong() != 0) {
-            warnings.add("keys with a lease were imported without it and will not expire, because etcdctl does not export leases");
-        }
-        withoutValue.add(checked(new ExportedKey(base64(kv, "key"), base64(kv, "value"), null, null)));
+        long lease = kv.path("lease").asLong();
+        withoutValue
+                .add(checked(new ExportedKey(base64(kv, "key"), base64(kv, "value"), lease == 0 ? null : Long.toHexString(lease), null)));
         hasSeenValue |= kv.has("value");
         if (hasSeenValue || allowsNoValues) {
             for (ExportedKey key : withoutValue) {
@@ -199,7 +203,7 @@ final class ImportReader {
             throw malformed("looks like a key of Consul, but lacks \"" + key + "\" or \"" + value + "\"");
         }
         if (!record.path(flags).asText("0").equals("0")) {
-            warnings.add("Consul's flags were not imported, because keys have no such field");
+            keysWithFlags++;
         }
         if (!record.path("Session").asText("").isEmpty()) {
             warnings.add("keys that a Consul session holds were imported without it and will not expire");

@@ -29,14 +29,14 @@ import picocli.CommandLine.Option;
         "Reads the store's history or, if that is compacted, the archive of --backup-to. Shows what would be created, changed and "
                 + "deleted, and asks for confirmation.",
         "A key that changes after this preview is left as it is and reported; the exit status is then 5.",
+        "A key that now has another lease, such as a held lock, is kept, and one whose lease has ended is skipped; the exit status is "
+                + "then 8.",
         "After an interruption, run the command that it prints: a time such as 10m means another moment by then. The plan is kept in "
                 + "~/.local/state/raftctl until the end, so that command also works once the revision is compacted."}, footer = {"",
                         "Example: raftctl revert --prefix config/ --to 10m"})
 final class RevertCommand implements Callable<Integer> {
     /// The number of keys that a preview lists before its question.
     private static final int PREVIEW_KEYS = 50;
-    /// The number of keys in each list of the JSON output.
-    private static final int JSON_KEYS = 10_000;
     private static final int VALUE_CHARACTERS = 60;
     private static final String CONTINUE = "to continue with the same target, run: ";
     /// Before the preview, these errors mean that the user must choose another target.
@@ -83,7 +83,7 @@ final class RevertCommand implements Callable<Integer> {
 
     private record LeftKey(Bytes key, String reason) {}
 
-    private record PlannedCounts(long create, long change, long delete, long skip) {}
+    private record PlannedCounts(long create, long change, long delete, long skip, long keep) {}
 
     /// @param source   `history`, `plan` or `archive`
     /// @param revision the store's revision after the last write; 0 without writes
@@ -217,11 +217,11 @@ final class RevertCommand implements Callable<Integer> {
             hasStartedWriting = true;
             write(plan, writer, progress);
         }
-        if (!dryRun && writer.left() == 0 && (plan.count(Effect.SKIP) == 0 || isStillKnown(revision, source))) {
+        if (!dryRun && writer.left() == 0 && (plan.count(Effect.SKIP) + plan.count(Effect.KEEP) == 0 || isStillKnown(revision, source))) {
             kept.delete();
         }
         PlannedCounts planned = new PlannedCounts(plan.count(Effect.CREATE), plan.count(Effect.CHANGE), plan.count(Effect.DELETE),
-                plan.count(Effect.SKIP));
+                plan.count(Effect.SKIP), plan.kept());
         String remaining = writer.written() < plan.writes() ? command().forPrompt(words(false)) : null;
         invocation.show(new RevertSummary(revision, source, dryRun, planned, plannedKeys, writer.written(), writer.left(), leftKeys,
                 writer.revision(), toTime, remaining),
@@ -234,7 +234,15 @@ final class RevertCommand implements Callable<Integer> {
                             ? "to make these changes"
                             : "the plan stays in " + kept.file() + "; to revert the keys that were left") + ", run: " + remaining);
         }
-        return writer.left() == 0 ? ExitCode.OK : ExitCode.COMPARE_FAILED;
+        if (writer.left() > 0) {
+            return ExitCode.COMPARE_FAILED;
+        }
+        if (dryRun || plan.size() == plan.writes()) {
+            return ExitCode.OK;
+        }
+        FailureMapper.print(Problem.of(0, "keys_skipped", "the revert is incomplete" + leftOut(plan), null,
+                "for a list of these keys, run: " + command().forPrompt(words(true))), invocation.isJson(), invocation.session().err());
+        return ExitCode.INCOMPLETE;
     }
 
     /// Whether a later revert with `--detach-ended-leases` can do without the plan.
@@ -258,7 +266,7 @@ final class RevertCommand implements Callable<Integer> {
 
     private void preview(RevertPlan plan, long revision, String source) throws IOException, RequestException {
         if (invocation.isJson()) {
-            plan.forEach(JSON_KEYS, step -> plannedKeys.add(new PlannedKey(step.effect().label(), step.key())));
+            plan.forEach(Long.MAX_VALUE, step -> plannedKeys.add(new PlannedKey(step.effect().label(), step.key())));
             if (yes || dryRun || !invocation.session().isTerminal()) {
                 return;
             }
@@ -266,13 +274,17 @@ final class RevertCommand implements Callable<Integer> {
         LineOutput out = invocation.isJson() ? invocation.session().err() : invocation.out();
         long limit = dryRun ? Long.MAX_VALUE : PREVIEW_KEYS;
         plan.forEach(limit, step -> out.line(line(step)));
-        long skipped = plan.count(Effect.SKIP);
-        if (plan.writes() + skipped > limit) {
-            out.line("... and " + (plan.writes() + skipped - limit) + " more; --dry-run lists all");
+        if (plan.size() > limit) {
+            out.line("... and " + (plan.size() - limit) + " more; --dry-run lists all");
         }
         out.line("back to revision " + revision + ", from the " + source + ": " + plan.count(Effect.CREATE) + " to create, "
-                + plan.count(Effect.CHANGE) + " to change, " + plan.count(Effect.DELETE) + " to delete"
-                + (skipped == 0 ? "" : ", " + skipped + " skipped (see --detach-ended-leases)"));
+                + plan.count(Effect.CHANGE) + " to change, " + plan.count(Effect.DELETE) + " to delete" + leftOut(plan));
+    }
+
+    private static String leftOut(RevertPlan plan) {
+        long skipped = plan.count(Effect.SKIP);
+        return (skipped == 0 ? "" : ", " + skipped + " skipped (see --detach-ended-leases)")
+                + (plan.kept() == 0 ? "" : ", " + plan.kept() + " kept for a live lease");
     }
 
     private static String line(Step step) {
@@ -282,6 +294,7 @@ final class RevertCommand implements Callable<Integer> {
                     + (step.value().size() > VALUE_CHARACTERS ? "(" + step.value().size() + " bytes)" : Printable.word(step.value()));
             case DELETE -> start;
             case SKIP -> start + ": its lease " + Long.toHexString(step.lease()) + " has ended";
+            case KEEP, KEEP_NEW -> start + ": it now belongs to a live lease";
         };
     }
 
@@ -312,7 +325,7 @@ final class RevertCommand implements Callable<Integer> {
     private void reportLeft(Bytes key, String reason) {
         if (!invocation.isJson()) {
             invocation.out().line("left " + Printable.word(key) + ": " + reason);
-        } else if (leftKeys.size() < JSON_KEYS) {
+        } else {
             leftKeys.add(new LeftKey(key, reason));
         }
     }

@@ -29,10 +29,18 @@ final class RevertPlan implements AutoCloseable {
         CHANGE,
         DELETE,
         /// The key is left as it is, because its lease has ended.
-        SKIP;
+        SKIP,
+        /// The key is left as it is, because it now has another lease. It may be a lock that the lease's client holds.
+        KEEP,
+        /// Like [#KEEP], for a key that did not exist then.
+        KEEP_NEW;
+
+        boolean writes() {
+            return this == CREATE || this == CHANGE || this == DELETE;
+        }
 
         String label() {
-            return name().toLowerCase(Locale.ROOT);
+            return (this == KEEP_NEW ? KEEP : this).name().toLowerCase(Locale.ROOT);
         }
     }
 
@@ -113,8 +121,12 @@ final class RevertPlan implements AutoCloseable {
         visit(new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0)))), Math.min(limit, size()), visitor);
     }
 
-    private long size() {
-        return writes() + count(Effect.SKIP);
+    long kept() {
+        return count(Effect.KEEP) + count(Effect.KEEP_NEW);
+    }
+
+    long size() {
+        return writes() + count(Effect.SKIP) + kept();
     }
 
     private static void visit(DataInputStream in, long steps, StepVisitor visitor) throws IOException, RequestException {

@@ -3,27 +3,23 @@ package dev.raftd.ctl.command;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
 import dev.raftd.ctl.client.Cluster;
-import dev.raftd.ctl.client.EtcdGateway;
 import dev.raftd.ctl.client.KeyCursor;
 import dev.raftd.ctl.client.KeySelection;
+import dev.raftd.ctl.client.LiveLeases;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.command.RevertPlan.Effect;
 import dev.raftd.ctl.command.RevertPlan.Step;
 import java.io.IOException;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// Compares the keys of an earlier revision with the current ones.
 final class RevertPlanner {
-    private static final int KNOWN_LEASES_MAX = 10_000;
-
     private final Cluster cluster;
     private final boolean deletedOnly;
     private final boolean detachEndedLeases;
     private final ProgressLine progress;
-    private final Map<Long, Boolean> leaseExists = new HashMap<>();
+    private final LiveLeases leases;
 
     /// @param deletedOnly       whether keys that exist now are left alone
     /// @param detachEndedLeases whether a key whose lease has ended is put back without a lease, instead of being skipped
@@ -32,6 +28,7 @@ final class RevertPlanner {
         this.deletedOnly = deletedOnly;
         this.detachEndedLeases = detachEndedLeases;
         this.progress = progress;
+        leases = new LiveLeases(cluster);
     }
 
     /// Adds a step for each key that differs.
@@ -45,7 +42,7 @@ final class RevertPlanner {
                     putBack(then.key(), then.value(), then.lease(), order == 0 ? now : null, plan);
                     then = past.next();
                 } else if (now != null && !deletedOnly) {
-                    plan.add(new Step(Effect.DELETE, now.key(), Bytes.EMPTY, 0, now.modRevision()));
+                    plan.add(removal(now));
                 }
                 if (order >= 0) {
                     now = present.next();
@@ -67,23 +64,31 @@ final class RevertPlanner {
                 }
                 next.set(now);
                 now = now != null && now.key().equals(step.key()) ? now : null;
-                if (step.effect() != Effect.DELETE) {
+                if (step.effect() != Effect.DELETE && step.effect() != Effect.KEEP_NEW) {
                     putBack(step.key(), step.value(), step.lease(), now, plan);
                 } else if (now != null) {
-                    plan.add(new Step(Effect.DELETE, now.key(), Bytes.EMPTY, 0, now.modRevision()));
+                    plan.add(removal(now));
                 }
             });
         }
     }
 
+    private static Step removal(KeyValue now) {
+        return new Step(now.lease() == 0 ? Effect.DELETE : Effect.KEEP_NEW, now.key(), Bytes.EMPTY, 0, now.modRevision());
+    }
+
     private void putBack(Bytes key, Bytes value, long lease, @Nullable KeyValue now, RevertPlan plan) throws RequestException, IOException {
         boolean hasSameValue = now != null && now.value().equals(value);
         long currentLease = now == null ? 0 : now.lease();
-        if ((deletedOnly && now != null) || (hasSameValue && currentLease == lease)) {
+        // a service that has registered again has the same key under a new lease
+        boolean hasLikeLease = (currentLease == 0) == (lease == 0);
+        if ((deletedOnly && now != null) || (hasSameValue && hasLikeLease)) {
             return;
         }
         Step step = new Step(now == null ? Effect.CREATE : Effect.CHANGE, key, value, lease, now == null ? 0 : now.modRevision());
-        if (lease == 0 || exists(lease)) {
+        if (currentLease != 0 && currentLease != lease) {
+            plan.add(new Step(Effect.KEEP, key, value, lease, 0));
+        } else if (lease == 0 || leases.contains(lease)) {
             plan.add(step);
         } else if (hasSameValue && currentLease == 0) {
             // an earlier revert has put the key back without its lease
@@ -91,17 +96,5 @@ final class RevertPlanner {
         } else {
             plan.add(detachEndedLeases ? step.withoutLease() : new Step(Effect.SKIP, key, value, lease, 0));
         }
-    }
-
-    private boolean exists(long lease) throws RequestException {
-        Boolean exists = leaseExists.get(lease);
-        if (exists == null) {
-            if (leaseExists.size() == KNOWN_LEASES_MAX) {
-                leaseExists.clear();
-            }
-            exists = new EtcdGateway(cluster).lease(lease, false).path("TTL").asLong() >= 0;
-            leaseExists.put(lease, exists);
-        }
-        return exists;
     }
 }

@@ -57,7 +57,7 @@ final class RevertWriter {
     }
 
     void add(Step step) throws RequestException {
-        if (step.effect() == Effect.SKIP) {
+        if (!step.effect().writes()) {
             return;
         }
         if (batch.size() == BATCH_KEYS || batchBytes + step.bytes() > BATCH_BYTES) {

@@ -218,12 +218,17 @@ class InputFilesIT {
 
     @Test
     void importNamesWhatItCannotKeep() {
-        Run run = ctl().input("""
+        Ctl leased = ctl().input("""
                 {"header":{"revision":3},"kvs":[{"key":"aw==","value":"dg==","lease":7}],"more":true}
-                [{"key":"l","flags":42,"value":"dg=="}]
-                """).run("import");
-        assertThat(run.err()).contains("will not expire", "--limit", "flags");
-        assertThat(run.out()).startsWith("wrote 2 keys");
+                """);
+        Run skipped = leased.run("import");
+        Run detached = leased.run("import", "--detach-ended-leases");
+        Run flags = ctl().input("[{\"key\":\"l\",\"flags\":42,\"value\":\"dg==\"}]").run("import");
+
+        assertThat(skipped.err()).contains("keys_skipped: 1 keys, such as k,", "--limit");
+        assertThat(flags.err()).contains("flags_dropped");
+        assertThat(List.of(skipped, detached, flags)).extracting(Run::status).containsExactly(8, 0, 8);
+        assertThat(List.of(detached, flags)).allMatch(run -> run.out().startsWith("wrote 1 keys"));
     }
 
     @Test

@@ -204,11 +204,28 @@ final class RevertIT {
         String revision = script("put c/alive 1 --lease " + alive + "\nput c/ended 2 --lease " + ended + "\n");
         script("del c/alive\nlease revoke " + ended + "\n");
 
-        assertThat(succeeded(root().run("revert", "--prefix", "c/", "--to", revision, "-y")))
-                .contains("skip c/ended: its lease " + ended + " has ended", "reverted 1 key ");
+        Run partial = root().run("revert", "--prefix", "c/", "--to", revision, "-y");
+        assertThat(partial.status()).isEqualTo(ExitCode.INCOMPLETE);
+        assertThat(partial.err()).contains("1 skipped (see --detach-ended-leases)");
+        assertThat(partial.out()).contains("skip c/ended: its lease " + ended + " has ended", "reverted 1 key ");
         assertThat(export("c/")).contains(alive).hasLineCount(1);
         succeeded(root().run("revert", "--prefix", "c/", "--to", revision, "-y", "--detach-ended-leases"));
         assertThat(export("c/ended")).isEqualTo("{\"key\":\"c/ended\",\"value\":\"2\"}\n");
+    }
+
+    @Test
+    void aKeyOfALiveLeaseIsKeptAndIsRevertedOnceThatHasEnded(@TempDir Path state) throws IOException {
+        Ctl ctl = root().environment(Map.of("RAFTCTL_USER", "root:secret", "XDG_STATE_HOME", state.toString()));
+        String lease = grant();
+        String revision = script("put held/config good\nput held/owner none\n");
+        script("put held/config bad\nput held/owner me --lease " + lease + "\nput held/lock/1 me --lease " + lease + "\n");
+        String[] revert = {"revert", "--prefix", "held/", "--to", revision, "-y"};
+
+        assertThat(ctl.run(revert).out()).contains("keep held/lock/1: ", "keep held/owner: ", "2 kept for a live lease", "reverted 1 key ");
+        assertThat(export("held/")).contains("good").hasLineCount(3);
+        script("lease revoke " + lease + "\n");
+        succeeded(ctl.run(revert));
+        assertThat(export("held/owner")).contains("none");
     }
 
     @Test
