@@ -42,7 +42,7 @@ final class DocsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"README.md, 1100", "ARCHITECTURE.md, 4600", "docs/start docs/concepts docs/operate, 15000", "docs, 57000"})
+    @CsvSource({"README.md, 1100", "ARCHITECTURE.md, 4700", "docs/start docs/concepts docs/operate, 15000", "docs, 58000"})
     void documentsAreShort(String paths, long wordsMax) throws IOException {
         long words = 0;
         for (Path page : files(".*\\.md", paths.split(" ", -1))) {

@@ -67,12 +67,13 @@ public final class JobGuard {
 
     private void run() throws InterruptedException {
         for (Frame order = channel.receive(); order != null; order = channel.receive()) {
-            if (order.kind() == Kind.DEADLINE) {
-                setDeadline(order.number(0), order.number(1));
-            } else if (order.kind() == Kind.ENVIRONMENT) {
-                setEnvironment(order.words());
-            } else if (order.kind() == Kind.START) {
-                start(order.words());
+            switch (order.kind()) {
+                case DEADLINE -> setDeadline(order.number(0), order.number(1));
+                case ENVIRONMENT -> setEnvironment(order.words());
+                case START -> start(order.words());
+                case TERMINATE, NOT_STARTED, REMAINING, ENDED -> {
+                    // no job runs
+                }
             }
         }
     }

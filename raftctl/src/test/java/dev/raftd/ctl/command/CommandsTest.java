@@ -101,9 +101,10 @@ class CommandsTest {
     }
 
     @Test
-    void getEscapesControlCharactersUnlessRaw() {
+    void getEscapesControlCharactersOnlyForATerminal() {
         member.on("GET /v1/kv/k?serializable=true", Samples.got(Bytes.utf8("\u001b]0;owned\u0007")));
-        assertThat(run("get", "k", "--serializable").out()).isEqualTo("\"\\x1b]0;owned\\a\"\n");
+        assertThat(run("get", "k", "--serializable").out()).isEqualTo("\u001b]0;owned\u0007\n");
+        assertThat(Ctl.at(member.url()).onTerminal().run("get", "k", "--serializable").out()).isEqualTo("\"\\x1b]0;owned\\a\"\n");
         assertThat(run("get", "k", "--serializable", "--raw").out()).isEqualTo("\u001b]0;owned\u0007");
     }
 
@@ -164,7 +165,7 @@ class CommandsTest {
     }
 
     @Test
-    void exportContainsLeaseTimesAndOmitsKeysWithExpiredLeases() {
+    void exportContainsLeaseTimesAndKeysWithExpiredLeases() {
         KeyValue leased = new KeyValue(Bytes.utf8("a"), Bytes.utf8("1"), 5, 7, 2, 0xab);
         KeyValue expired = new KeyValue(Bytes.utf8("b"), Bytes.utf8("1"), 5, 7, 2, 0xcd);
         member.on("GET /v1/kv?prefix=&limit=1000&serializable=false", new RangeResponse(1, 7, List.of(leased, expired), "YQ"))
@@ -173,6 +174,7 @@ class CommandsTest {
                 .on("GET /v1/leases", new LeasesResponse(List.of(new LeasesResponse.GrantedLease("ab", 30))));
         assertThat(run("export").out()).isEqualTo("""
                 {"key":"a","value":"1","lease":"ab","ttlSeconds":30}
+                {"key":"b","value":"1","lease":"cd"}
                 {"key":"c","value":"2"}
                 """);
     }
@@ -332,16 +334,16 @@ class CommandsTest {
     void putDoesNotPrintTheJourneyOfAnotherEntry() {
         member.on("PUT /v1/kv/k", Samples.WRITTEN).on("GET /v1/journey/cluster?index=12", journey(2, "applied"));
         Run run = run("put", "--journey", "k", "v");
-        assertThat(run.status()).isZero();
+        assertThat(run.status()).isEqualTo(ExitCode.INCOMPLETE);
         assertThat(run.out()).isEqualTo("revision 7  index 12  term 3\n");
         assertThat(run.err()).contains("journey_not_shown: the write is applied, but the recorded entry at index 12 has term 2 instead of");
     }
 
     @Test
-    void putSucceedsWithoutItsJourney() {
+    void putWithoutItsJourneyIsIncomplete() {
         member.on("PUT /v1/kv/k", Samples.WRITTEN).refuse("GET /v1/journey/cluster?index=12", ErrorCode.JOURNEY_NOT_RECORDED, null);
         Run run = run("put", "--journey", "k", "v");
-        assertThat(run.status()).isZero();
+        assertThat(run.status()).isEqualTo(ExitCode.INCOMPLETE);
         assertThat(run.out()).isEqualTo("revision 7  index 12  term 3\n");
         assertThat(run.err()).startsWith("raftctl: journey_not_shown: the write is applied, but ")
                 .endsWith("try 'raftctl journey 12'\n").hasLineCount(1);

@@ -53,7 +53,7 @@ class DescribeOptionTest {
 
     @Test
     void aPipeGetsTheValues() {
-        assertThat(pipe.run("get", KEY).out()).isEqualTo(LITERAL + "\n");
+        assertThat(pipe.run("get", KEY).out()).isEqualTo(POD.asUtf8() + "\n");
         assertThat(pipe.run("get", "--prefix", "/registry/").out()).isEqualTo(KEY + " " + LITERAL + "\n");
         assertThat(pipe.run("get", "/a", "/z").out()).isEqualTo(KEY + " " + LITERAL + "\n");
         assertThat(pipe.run("ls").out()).contains("\"k8s\\x00");
