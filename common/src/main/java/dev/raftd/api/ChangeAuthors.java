@@ -1,14 +1,21 @@
 package dev.raftd.api;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Who made the recent changes of a key, oldest first. Each member remembers a fixed number of the writes that clients sent to it.
 ///
 /// @param missing the members that were asked, but did not answer
-public record ChangeAuthors(List<ChangeAuthor> changes, List<Long> missing) {
+/// @param next    the value of `before` for the page of older changes; null on the last page
+public record ChangeAuthors(List<ChangeAuthor> changes, List<Long> missing, @Nullable Long next) {
     public ChangeAuthors {
         changes = List.copyOf(changes);
         missing = List.copyOf(missing);
+    }
+
+    /// The last page.
+    public ChangeAuthors(List<ChangeAuthor> changes, List<Long> missing) {
+        this(changes, missing, null);
     }
 
     /// @param atMillis milliseconds since 1970, by the clock of the member that received the write

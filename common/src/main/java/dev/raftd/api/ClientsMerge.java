@@ -49,7 +49,8 @@ public final class ClientsMerge {
                 missing, coveredMillis, total(parts, ClientsResponse::total), sum(parts, ClientsResponse::openWatches),
                 sum(parts, ClientsResponse::weightError) + droppedWeight,
                 Stream.concat(clients.stream().limit(ROWS_MAX), watchers).toList(),
-                prefixes.stream().limit(ROWS_MAX).toList(), hotKeys.stream().limit(EXTRA_ROWS_MAX).toList());
+                prefixes.stream().limit(ROWS_MAX).toList(), hotKeys.stream().limit(EXTRA_ROWS_MAX).toList(),
+                parts.stream().anyMatch(ClientsResponse::partial));
     }
 
     /// Combines the rows that have the same key, and sorts them by weight.

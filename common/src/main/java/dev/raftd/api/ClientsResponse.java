@@ -15,14 +15,21 @@ import org.jspecify.annotations.Nullable;
 /// @param openWatches   all watches that are open now
 /// @param prefixes      only those that the caller may read
 /// @param hotKeys       the keys with the most failed compares; only those that the caller may read
+/// @param partial       whether the caller may read only some keys, so that prefixes and keys may be hidden
 public record ClientsResponse(List<Long> members, List<Long> missing, long coveredMillis, Load total, long openWatches, long weightError,
-        List<ClientLoad> clients, List<PrefixLoad> prefixes, List<HotKey> hotKeys) {
+        List<ClientLoad> clients, List<PrefixLoad> prefixes, List<HotKey> hotKeys, boolean partial) {
     public ClientsResponse {
         members = List.copyOf(members);
         missing = List.copyOf(missing);
         clients = List.copyOf(clients);
         prefixes = List.copyOf(prefixes);
         hotKeys = List.copyOf(hotKeys);
+    }
+
+    /// With nothing hidden.
+    public ClientsResponse(List<Long> members, List<Long> missing, long coveredMillis, Load total, long openWatches, long weightError,
+            List<ClientLoad> clients, List<PrefixLoad> prefixes, List<HotKey> hotKeys) {
+        this(members, missing, coveredMillis, total, openWatches, weightError, clients, prefixes, hotKeys, false);
     }
 
     /// @param openWatches the client's watches that are open now
@@ -50,14 +57,15 @@ public record ClientsResponse(List<Long> members, List<Long> missing, long cover
                 clients.stream().map(row -> new ClientLoad(row.client, row.load, row.openWatches, visible(row.prefix, mayReadPrefix),
                         row.lastError, visible(row.watchedPrefix, mayReadPrefix))).toList(),
                 prefixes.stream().filter(row -> mayReadPrefix.test(row.prefix)).toList(),
-                hotKeys.stream().filter(row -> mayReadKey.test(row.key)).toList());
+                hotKeys.stream().filter(row -> mayReadKey.test(row.key)).toList(), !mayReadPrefix.test(Bytes.EMPTY));
     }
 
     /// Like [#restricted], but keeps the hottest key's counts, which the diagnosis needs. If that key is hidden, it is empty.
     public ClientsResponse masked(Predicate<Bytes> mayReadPrefix, Predicate<Bytes> mayReadKey) {
         ClientsResponse shown = restricted(mayReadPrefix, mayReadKey);
         return new ClientsResponse(members, missing, coveredMillis, total, openWatches, weightError, shown.clients, shown.prefixes,
-                hotKeys.isEmpty() || mayReadKey.test(hotKeys.getFirst().key) ? shown.hotKeys : List.of(hotKeys.getFirst().withoutKey()));
+                hotKeys.isEmpty() || mayReadKey.test(hotKeys.getFirst().key) ? shown.hotKeys : List.of(hotKeys.getFirst().withoutKey()),
+                shown.partial);
     }
 
     private static @Nullable Bytes visible(@Nullable Bytes prefix, Predicate<Bytes> mayRead) {

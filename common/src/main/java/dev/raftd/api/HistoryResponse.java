@@ -1,10 +1,21 @@
 package dev.raftd.api;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// The uncompacted versions of a key, oldest first.
-public record HistoryResponse(long revision, List<KeyChange> changes) {
+/// One page of the uncompacted versions of a key, oldest first.
+///
+/// @param next token for the next page; pass it as `page` in a request for the same key. Null on the last page.
+public record HistoryResponse(long revision, List<KeyChange> changes, @Nullable String next) {
+    /// The largest allowed `limit`.
+    public static final int CHANGES_MAX = 1_000;
+
     public HistoryResponse {
         changes = List.copyOf(changes);
+    }
+
+    /// The last page.
+    public HistoryResponse(long revision, List<KeyChange> changes) {
+        this(revision, changes, null);
     }
 }

@@ -2,9 +2,20 @@ package dev.raftd.api;
 
 import dev.raftd.api.StatusResponse.RaftLogStatus;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Entries of a member's log in order, with the log's committed, applied and stable indexes.
-public record LogResponse(long node, RaftLogStatus log, List<LogEntry> entries) {
+///
+/// @param next the value of `from` for the rest of the requested range; null on the last page
+public record LogResponse(long node, RaftLogStatus log, List<LogEntry> entries, @Nullable Long next) {
+    /// Maximum number of entries per page, and the largest allowed `limit`.
+    public static final int ENTRIES_MAX = 1_000;
+
+    /// The last page.
+    public LogResponse(long node, RaftLogStatus log, List<LogEntry> entries) {
+        this(node, log, entries, null);
+    }
+
     /// An entry of a member's log.
     ///
     /// @param type      EntryNormal, EntryConfChange or EntryConfChangeV2

@@ -8,7 +8,7 @@ package dev.raftd.api;
 ///     GET    /v1/kv/{key}                                     -> GetResponse       ?serializable=true&revision=R&raw
 ///     GET    /v1/kv                                           -> RangeResponse     ?prefix=P&limit=N&page=NEXT&serializable=true
 ///                                                                                  &revision=R&keysOnly; with &count -> CountResponse
-///     GET    /v1/history                                      -> HistoryResponse   ?key=K&serializable
+///     GET    /v1/history                                      -> HistoryResponse   ?key=K&limit=N&page=NEXT&oldest&serializable
 ///     DELETE /v1/kv                                           -> DeleteResponse    ?prefix=P
 ///     POST   /v1/txn                    TxnRequest            -> TxnResponse
 ///     POST   /v1/compact                CompactRequest        -> RevisionResponse
@@ -32,11 +32,11 @@ package dev.raftd.api;
 ///     GET    /v1/incidents                                    -> IncidentsResponse ?since=MILLIS, since 1970
 ///     GET    /v1/incidents/cluster      the incidents of all members               ?since=MILLIS
 ///     GET    /v1/overview               the diagnosis of all members' evidence, and the status of each
-///     GET    /v1/tree                                         -> TreeResponse      ?prefix=P&from=K&limit=N&serializable
+///     GET    /v1/tree                                         -> TreeResponse      ?prefix=P&from=K&limit=N&serializable&readable
 ///     GET    /v1/live/frames                                  -> RecentFrames      ?after=SEQ
 ///     GET    /v1/clients                                      -> ClientsResponse   ?window=minute|hour, &local=true: only this member
 ///     GET    /v1/space                                        -> SpaceResponse     ?prefix=P&depth=N&limit=N
-///     GET    /v1/authors                                      -> ChangeAuthors     ?key=K, &local=true: only this member
+///     GET    /v1/authors                                      -> ChangeAuthors     ?key=K&before=NEXT, &local=true: only this member
 ///     GET    /v1/limits                 the limits on clients and prefixes; PUT and DELETE change one
 ///     GET    /v1/log                                          -> LogResponse       ?from=I&to=J&limit=N
 ///     GET    /v1/log/overwritten                              -> OverwrittenResponse

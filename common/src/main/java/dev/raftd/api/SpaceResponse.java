@@ -1,11 +1,18 @@
 package dev.raftd.api;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What takes the space under a prefix, in one member's store. Counts only keys that the caller may read.
 ///
 /// @param growthMillis the period of [SpaceNode#growthBytes]: an hour, or less if the member started recently; 0 if it is not known yet
-public record SpaceResponse(long member, long revision, long growthMillis, SpaceNode root) {
+/// @param partial      whether the caller may read only a part of the prefix, or none of it; null from a member of 0.6.0
+public record SpaceResponse(long member, long revision, long growthMillis, SpaceNode root, @Nullable Boolean partial) {
+    /// For a caller that may read the whole prefix.
+    public SpaceResponse(long member, long revision, long growthMillis, SpaceNode root) {
+        this(member, revision, growthMillis, root, false);
+    }
+
     /// @param prefix      ends with a separator (see [KeyPrefixes#isSeparator]), unless it is the requested prefix or a whole key
     /// @param keys        keys that exist now
     /// @param liveBytes   size of their current versions

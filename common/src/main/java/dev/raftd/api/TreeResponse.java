@@ -6,10 +6,16 @@ import org.jspecify.annotations.Nullable;
 /// The keys and folders directly under a prefix, in key order. A folder is a longer prefix that ends with a separator (see
 /// [KeyPrefixes#isSeparator]).
 ///
-/// @param next the value of `from` for the next page; null on the last page
-public record TreeResponse(long revision, List<TreeEntry> entries, @Nullable Bytes next) {
+/// @param next    the value of `from` for the next page; null on the last page
+/// @param partial whether the caller may read only a part of the prefix, or none of it; entries and counts then cover only that part
+public record TreeResponse(long revision, List<TreeEntry> entries, @Nullable Bytes next, boolean partial) {
     public TreeResponse {
         entries = List.copyOf(entries);
+    }
+
+    /// For a caller that may read the whole prefix.
+    public TreeResponse(long revision, List<TreeEntry> entries, @Nullable Bytes next) {
+        this(revision, entries, next, false);
     }
 
     /// @param path the whole key, or the whole prefix of a folder

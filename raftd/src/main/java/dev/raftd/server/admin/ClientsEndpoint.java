@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 final class ClientsEndpoint {
     private static final String WINDOW = "window";
     private static final String KEY = "key";
+    private static final String BEFORE = "before";
     private static final Map<String, Accounts.Window> WINDOWS = Map.of("minute", Accounts.Window.MINUTE, "hour", Accounts.Window.HOUR);
     /// Keeps the response of a member small enough to forward.
     private static final int AUTHORS_MAX = 1_000;
@@ -59,19 +60,24 @@ final class ClientsEndpoint {
     }
 
     void authors(ClientRequest request, Exchange exchange) throws BadRequestException {
-        Query query = request.query(KEY, Paths.LOCAL);
+        Query query = request.query(KEY, BEFORE, Paths.LOCAL);
         Bytes key = query.bytes(KEY);
         if (key == null || key.isEmpty()) {
             throw new BadRequestException(ErrorCode.KEY_EMPTY, "parameter key is missing");
         }
-        gate.workload().authors(exchange.caller(), key,
-                merged(exchange, query, Paths.AUTHORS + "?key=" + query.text(KEY), peerAuthors, ClientsEndpoint::newest, authorsWriter));
+        long before = query.number(BEFORE, Long.MAX_VALUE, 1);
+        // a member of 0.6.0 rejects the parameter, but can add to the first page
+        String target = Paths.AUTHORS + "?key=" + query.text(KEY) + (before == Long.MAX_VALUE ? "" : "&" + BEFORE + "=" + before);
+        gate.workload().authors(exchange.caller(), key, before,
+                merged(exchange, query, target, peerAuthors, ClientsEndpoint::newest, authorsWriter));
     }
 
     private static ChangeAuthors newest(List<ChangeAuthors> parts, List<Long> missing) {
         List<ChangeAuthor> all = parts.stream().flatMap(part -> part.changes().stream())
                 .sorted(Comparator.comparingLong(ChangeAuthor::revision)).toList();
-        return new ChangeAuthors(all.subList(Math.max(0, all.size() - AUTHORS_MAX), all.size()), missing);
+        List<ChangeAuthor> page = all.subList(Math.max(0, all.size() - AUTHORS_MAX), all.size());
+        // a full page may be the part of one member, which has cut it already
+        return new ChangeAuthors(page, missing, page.size() == AUTHORS_MAX ? page.getFirst().revision() : null);
     }
 
     /// A reply for this member's part, which adds those of the others unless the request is local.

@@ -15,6 +15,7 @@ import dev.raftd.server.http.Query;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.RangeQuery;
 import dev.raftd.server.net.HttpConfig;
+import dev.raftd.server.reply.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Lists one level of the keys, like a directory. It skips the keys inside each folder, so the cost depends only on the number of entries.
 final class TreeEndpoint {
+    /// A longer `next` is shortened, because it must fit into a URL.
+    private static final int NEXT_BYTES_MAX = 1 << 10;
+
     private final ObjectWriter writer = JsonBodies.writer(TreeResponse.class);
     private final Gate gate;
     private final int entriesMax;
@@ -35,7 +39,7 @@ final class TreeEndpoint {
     }
 
     void list(ClientRequest request, Exchange exchange) throws BadRequestException {
-        Query query = request.query("prefix", "from", "limit", "serializable");
+        Query query = request.query("prefix", "from", "limit", "serializable", "readable");
         Bytes prefix = Objects.requireNonNullElse(query.bytes("prefix"), Bytes.EMPTY);
         KeyRange all = KeyRange.prefix(prefix);
         Bytes from = Objects.requireNonNullElse(query.bytes("from"), all.from());
@@ -43,36 +47,56 @@ final class TreeEndpoint {
             throw query.invalidValue("from", "a key that starts with the prefix");
         }
         int limit = query.limit("limit", entriesMax, entriesMax);
-        gate.keys().read(exchange.caller(), all, query.flag("serializable"),
-                exchange.reply((KeyView store) -> exchange.respond(JsonBodies.MEDIA_TYPE, store.holding(out -> {
-                    out.pace();
-                    writer.writeValue(out, list(store, prefix, from, limit));
-                }))));
+        boolean serializable = query.flag("serializable");
+        Reply<KeyView> reply = exchange.reply((KeyView store) -> exchange.respond(JsonBodies.MEDIA_TYPE, store.holding(out -> {
+            out.pace();
+            writer.writeValue(out, list(store, prefix, from, limit));
+        })));
+        if (query.flag("readable")) {
+            gate.keys().readPermitted(exchange.caller(), all, serializable, reply);
+        } else {
+            gate.keys().read(exchange.caller(), all, serializable, reply);
+        }
     }
 
     private TreeResponse list(KeyView store, Bytes prefix, Bytes from, int limit) {
         KeyRange all = KeyRange.prefix(prefix);
         List<TreeEntry> entries = new ArrayList<>();
         long bytes = 0;
-        Bytes key = firstKey(store, all, from);
+        Bytes unlisted = from;
+        Bytes key = firstKey(store, all, unlisted);
         while (key != null && entries.size() < limit && bytes < bytesMax) {
             Bytes folder = folder(prefix, key);
             KeyRange covered = folder == null ? KeyRange.of(key) : KeyRange.prefix(folder);
-            entries.add(folder == null
-                    ? new TreeEntry(key, false, 1)
-                    : new TreeEntry(folder, true, store.range(RangeQuery.of(covered).countOnly()).count()));
+            entries.add(folder == null ? new TreeEntry(key, false, 1) : new TreeEntry(folder, true, count(store, covered)));
             bytes += key.size();
-            key = firstKey(store, all, covered.to());
+            unlisted = covered.to();
+            key = firstKey(store, all, unlisted);
         }
-        return new TreeResponse(store.revision(), entries, key);
+        boolean isPartial = !store.partsOf(all).equals(List.of(all));
+        return new TreeResponse(store.revision(), entries, key == null ? null : shortened(key, unlisted), isPartial);
+    }
+
+    private static long count(KeyView store, KeyRange keys) {
+        return store.partsOf(keys).stream().mapToLong(part -> store.range(RangeQuery.of(part).countOnly()).count()).sum();
     }
 
     private static @Nullable Bytes firstKey(KeyView store, KeyRange all, Bytes from) {
         List<Bytes> found = new ArrayList<>(1);
-        if (all.contains(from)) {
-            store.scan(RangeQuery.of(new KeyRange(from, all.to())).keysOnly().limit(1)).forEach(version -> found.add(version.key()));
+        for (KeyRange part : store.partsOf(new KeyRange(from, all.to()))) {
+            store.scan(RangeQuery.of(part).keysOnly().limit(1)).forEach(version -> found.add(version.key()));
+            if (!found.isEmpty()) {
+                return found.getFirst();
+            }
         }
-        return found.isEmpty() ? null : found.getFirst();
+        return null;
+    }
+
+    /// The beginning of a long key, with enough bytes that it does not sort before `lowest`.
+    private static Bytes shortened(Bytes key, Bytes lowest) {
+        int mismatch = Arrays.mismatch(key.array(), lowest.array());
+        int size = Math.max(NEXT_BYTES_MAX, mismatch + 1);
+        return mismatch < 0 || size >= key.size() ? key : Bytes.of(Arrays.copyOf(key.array(), size));
     }
 
     /// Null if the key is directly under the prefix. As in [KeyPrefixes], a leading separator does not end a folder.

@@ -80,7 +80,7 @@ public final class KeyGate {
         MeteredCall call = guard.meter().read(caller, keys.from());
         Reply<KeyView> reply = call.untilFailure(unmetered);
         guard.read(caller, new Action.ReadKeys(keys), serializable, reply, view -> {
-            KeyView result = new KeyView(view, keys, views, call);
+            KeyView result = new KeyView(view, List.of(keys), views, call);
             if (!mayNeedDisk(view, wanted)) {
                 reply.ok(result);
                 return;
@@ -116,7 +116,17 @@ public final class KeyGate {
     public void read(Caller caller, KeyRange keys, boolean serializable, Reply<KeyView> unmetered) {
         MeteredCall call = guard.meter().read(caller, keys.from());
         Reply<KeyView> reply = call.untilFailure(unmetered);
-        guard.read(caller, new Action.ReadKeys(keys), serializable, reply, view -> reply.ok(new KeyView(view, keys, views, call)));
+        guard.read(caller, new Action.ReadKeys(keys), serializable, reply, view -> reply.ok(new KeyView(view, List.of(keys), views, call)));
+    }
+
+    /// Like [#read(Caller, KeyRange, boolean, Reply)], but for those parts of the range that the caller may read; see [KeyView#partsOf].
+    public void readPermitted(Caller caller, KeyRange keys, boolean serializable, Reply<KeyView> unmetered) {
+        MeteredCall call = guard.meter().read(caller, keys.from());
+        Reply<KeyView> reply = call.untilFailure(unmetered);
+        List<KeyRange> parts = keys.partsIn(Policy.readable(caller, guard.auth()));
+        // the permissions may change before the view is taken, so the guard checks each part again
+        Write reads = new Write(List.of(), parts.stream().<Operation>map(RangeQuery::of).toList(), List.of());
+        guard.read(caller, new Action.Run(reads), serializable, reply, view -> reply.ok(new KeyView(view, parts, views, call)));
     }
 
     /// Runs a read-only transaction without the log.

@@ -9,18 +9,18 @@ import dev.raftd.server.kv.RangeResult;
 import dev.raftd.server.kv.StoreRefusal;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.mvcc.KeyVersion;
-import dev.raftd.server.mvcc.Visitor;
 import dev.raftd.server.net.StreamedResponse;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of one range as of an applied index. It never changes, and must be closed or passed to [#holding].
+/// The keys of some ranges as of an applied index. It never changes, and must be closed or passed to [#holding].
 public final class KeyView implements AutoCloseable {
     private final StoreView view;
-    private final KeyRange allowed;
+    private final List<KeyRange> allowed;
     private final HeldViews views;
     private final Meter.MeteredCall call;
 
-    KeyView(StoreView view, KeyRange allowed, HeldViews views, Meter.MeteredCall call) {
+    KeyView(StoreView view, List<KeyRange> allowed, HeldViews views, Meter.MeteredCall call) {
         this.call = call;
         this.view = view;
         this.allowed = allowed;
@@ -28,10 +28,15 @@ public final class KeyView implements AutoCloseable {
     }
 
     private StoreView within(KeyRange keys) {
-        if (!allowed.encloses(keys)) {
+        if (allowed.stream().noneMatch(range -> range.encloses(keys))) {
             throw new IllegalArgumentException("a call reads keys outside the range that it named");
         }
         return view;
+    }
+
+    /// The parts of a range that this view may read, in order.
+    public List<KeyRange> partsOf(KeyRange keys) {
+        return keys.partsIn(allowed);
     }
 
     public long appliedIndex() {
@@ -79,9 +84,9 @@ public final class KeyView implements AutoCloseable {
         return within(keys).key(keys, revision, position);
     }
 
-    /// See [StoreView#versions].
-    public void versions(KeyRange keys, Visitor<KeyVersion> visitor) {
-        within(keys).versions(keys, visitor);
+    /// See [StoreView#history].
+    public List<KeyVersion> history(Bytes key) {
+        return within(KeyRange.of(key)).history(key);
     }
 
     /// A body that reads this view, and closes it at its end.

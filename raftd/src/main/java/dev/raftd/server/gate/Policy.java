@@ -3,13 +3,20 @@ package dev.raftd.server.gate;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.server.gate.Credential.VerifiedUser;
 import dev.raftd.server.kv.AuthRefusal;
+import dev.raftd.server.kv.AuthRole;
 import dev.raftd.server.kv.AuthState;
+import dev.raftd.server.kv.AuthUser;
+import dev.raftd.server.kv.KeyPermission;
+import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.Requester;
 import dev.raftd.server.kv.Requirement;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.replica.AuthFailures;
 import dev.raftd.server.reply.Failure;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Decides what a caller may do, with the rules that the store uses when it applies a command. One rule exists only here, because entries
@@ -56,6 +63,34 @@ final class Policy {
         }
         AuthRefusal refusal = view.authorize(requester, action.requirements());
         return refusal == null ? null : AuthFailures.of(refusal);
+    }
+
+    /// The keys that the caller may read: sorted ranges that neither overlap nor touch.
+    static List<KeyRange> readable(Caller caller, AuthState state) {
+        if (mayRead(caller, KeyRange.ALL, state)) {
+            return List.of(KeyRange.ALL);
+        }
+        String name = caller.user();
+        AuthUser user = name == null ? null : state.user(name);
+        if (user == null) {
+            return List.of();
+        }
+        List<KeyRange> granted = user.roles().stream().map(state::role).filter(Objects::nonNull).map(AuthRole::permissions)
+                .flatMap(List::stream).map(KeyPermission::keys).filter(keys -> mayRead(caller, keys, state))
+                .sorted(Comparator.comparing(KeyRange::from)).toList();
+        List<KeyRange> merged = new ArrayList<>();
+        for (KeyRange keys : granted) {
+            if (merged.isEmpty() || !(merged.getLast().contains(keys.from()) || merged.getLast().to().equals(keys.from()))) {
+                merged.add(keys);
+            } else if (!merged.getLast().encloses(keys)) {
+                merged.add(new KeyRange(merged.removeLast().from(), keys.to()));
+            }
+        }
+        return List.copyOf(merged);
+    }
+
+    private static boolean mayRead(Caller caller, KeyRange keys, AuthState state) {
+        return check(caller, new Action.ReadKeys(keys), state) == null;
     }
 
     /// Whether the caller's certificate or token is trusted, but belongs to no user.

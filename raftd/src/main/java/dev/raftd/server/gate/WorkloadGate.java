@@ -55,12 +55,12 @@ public final class WorkloadGate {
                 _ -> reply.ok(accounts.report(window).restricted(prefixes(mayRead), keys(mayRead))));
     }
 
-    /// Who changed a key through this member.
-    public void authors(Caller caller, Bytes key, Reply<ChangeAuthors> reply) {
+    /// Who changed a key through this member, before a revision.
+    public void authors(Caller caller, Bytes key, long before, Reply<ChangeAuthors> reply) {
         KeyRange keys = KeyRange.of(key);
         guard.read(caller, new Action.ReadKeys(keys), true, reply, view -> pool.execute(() -> {
             Set<Long> known = new HashSet<>();
-            authors.of(_ -> true).forEach(author -> known.add(author.revision()));
+            authors.of(revision -> revision < before).forEach(author -> known.add(author.revision()));
             Set<Long> changes = new HashSet<>();
             try (view) {
                 view.versions(keys, version -> {

@@ -245,7 +245,7 @@ public final class Inspector implements Inspection {
         } catch (StorageException | InvariantError e) {
             return new Result.Failed<>(Failure.notApplied(ErrorCode.INTERNAL, "cannot read the log: " + e.getMessage()));
         }
-        return new Result.Ok<>(new LogResponse(self.id(), log.status(range.marks()), entries));
+        return new Result.Ok<>(new LogResponse(self.id(), log.status(range.marks()), entries, range.next(entries)));
     }
 
     @Override

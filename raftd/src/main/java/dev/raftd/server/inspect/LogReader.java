@@ -17,6 +17,7 @@ import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.kv.CommandText;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Reads entries of a member's log in two steps: the unstable ones on the raft loop, and the stable ones, which may be on disk, on another
 /// thread.
@@ -32,18 +33,26 @@ final class LogReader {
     /// A range of the log whose unstable part has been read.
     ///
     /// @param to       the last index, `from - 1` for an empty range
+    /// @param end      the last index that was requested and exists; `to` is lower if the limit has cut the range
     /// @param unstable the entries from `marks.unstableOffset` or `from`, whichever is higher
-    record LogRange(LogState marks, long from, long to, List<Entry> unstable) {}
+    record LogRange(LogState marks, long from, long to, long end, List<Entry> unstable) {
+        /// The index after the entries that were read; null if they reach the end.
+        @Nullable
+        Long next(List<LogEntry> entries) {
+            long next = entries.isEmpty() ? from : entries.getLast().index() + 1;
+            return next <= end ? next : null;
+        }
+    }
 
     /// Called on the raft loop.
     LogRange range(RawNode raft, long from, long to, int limit) {
         LogState marks = raft.logState();
         long lo = Math.max(from, marks.firstIndex());
-        long hi = to == 0 ? marks.lastIndex() : Math.min(to, marks.lastIndex());
-        hi = Math.max(lo - 1, Math.min(hi, lo + limit - 1));
+        long end = to == 0 ? marks.lastIndex() : Math.min(to, marks.lastIndex());
+        long hi = Math.max(lo - 1, Math.min(end, lo + limit - 1));
         long unstableFrom = Math.max(lo, marks.unstable().offset());
         List<Entry> unstable = unstableFrom <= hi ? raft.entries(unstableFrom, hi + 1, BYTES_MAX) : null;
-        return new LogRange(marks, lo, hi, unstable == null ? List.of() : unstable);
+        return new LogRange(marks, lo, hi, end, unstable == null ? List.of() : unstable);
     }
 
     /// Called on any other thread, because it may read from the disk. A truncation during the call can fail the log's check of the

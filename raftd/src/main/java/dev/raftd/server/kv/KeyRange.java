@@ -1,7 +1,9 @@
 package dev.raftd.server.kv;
 
 import dev.raftd.api.Bytes;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SortedMap;
 
 /// The keys from `from` up to but excluding `to`.
@@ -51,6 +53,18 @@ public record KeyRange(Bytes from, Bytes to) {
     /// Whether every key of another range is in this one.
     public boolean encloses(KeyRange other) {
         return other.isEmpty() || other.from.compareTo(from) >= 0 && (to.isEmpty() || !other.to.isEmpty() && other.to.compareTo(to) <= 0);
+    }
+
+    /// The parts of this range that lie in the others.
+    public List<KeyRange> partsIn(List<KeyRange> others) {
+        List<KeyRange> parts = new ArrayList<>(1);
+        for (KeyRange other : others) {
+            Bytes start = other.from.compareTo(from) > 0 ? other.from : from;
+            if (other.contains(start) && contains(start)) {
+                parts.add(new KeyRange(start, !other.to.isEmpty() && contains(other.to) ? other.to : to));
+            }
+        }
+        return parts;
     }
 
     /// Whether the range cannot contain any key.

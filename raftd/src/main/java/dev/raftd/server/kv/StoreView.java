@@ -290,6 +290,11 @@ public final class StoreView implements AutoCloseable {
         view.versions(keys.from(), keys.to(), visitor);
     }
 
+    /// See [View#history].
+    public List<KeyVersion> history(Bytes key) {
+        return view.history(key);
+    }
+
     /// The alarms that stay active until a client clears them.
     public List<StoreAlarm> alarms() {
         return AlarmTable.all(view);

@@ -2,6 +2,7 @@ package dev.raftd.server.mvcc;
 
 import dev.raftd.Invariant;
 import dev.raftd.api.Bytes;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -145,6 +146,23 @@ final class MemoryView implements View {
         long compacted = state.position().compacted();
         Visitor<byte[]> arrays = version -> visitor.visit(new KeyVersion(version, files));
         state.keys().visit(bound(from), bound(to), slot -> VersionHistory.visit(slot, compacted, arrays));
+    }
+
+    @Override
+    public List<KeyVersion> history(Bytes key) {
+        Object slot = KeyTree.get(state.keys(), key.array());
+        List<byte[]> kept = slot == null ? List.of() : VersionHistory.kept(slot, state.position().compacted());
+        return new AbstractList<>() {
+            @Override
+            public KeyVersion get(int index) {
+                return new KeyVersion(kept.get(index), files);
+            }
+
+            @Override
+            public int size() {
+                return kept.size();
+            }
+        };
     }
 
     @Override

@@ -195,6 +195,14 @@ final class VersionHistory {
                 : List.<byte[]>of((byte[]) slot);
     }
 
+    /// The versions that a compaction keeps, without copying them.
+    static List<byte[]> kept(Object slot, long compacted) {
+        if (slot instanceof VersionHistory history) {
+            return Arrays.asList(history.versions).subList(history.dropped(compacted), history.size);
+        }
+        return isDropped((byte[]) slot, compacted) ? List.of() : List.<byte[]>of((byte[]) slot);
+    }
+
     /// Visits the versions that a compaction keeps.
     static boolean visit(Object slot, long compacted, Visitor<byte[]> visitor) {
         if (slot instanceof VersionHistory history) {

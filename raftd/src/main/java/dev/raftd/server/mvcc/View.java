@@ -60,6 +60,9 @@ public interface View extends AutoCloseable {
     /// Visits every version that is not compacted, tombstones included: in key order, and the versions of a key from old to new.
     void versions(Bytes from, Bytes to, Visitor<KeyVersion> visitor);
 
+    /// The versions of one key that [#versions] visits, with access by position. Copies nothing.
+    List<KeyVersion> history(Bytes key);
+
     @Nullable
     Bytes row(SystemTable table, Bytes id);
 

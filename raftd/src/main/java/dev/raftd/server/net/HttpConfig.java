@@ -1,5 +1,6 @@
 package dev.raftd.server.net;
 
+import dev.raftd.api.LogResponse;
 import dev.raftd.api.RangeResponse;
 import java.time.Duration;
 import java.util.Locale;
@@ -196,7 +197,8 @@ public record HttpConfig(long id, String listenHost, Set<String> hosts, Set<Stri
             int eventLoopThreads) {
         /// A single raft loop serves all requests, so more event loops would not add throughput.
         private static final int EVENT_LOOPS_MAX = 16;
-        public static final RequestCounts DEFAULT = new RequestCounts(64, new ItemCounts(RangeResponse.KEYS_MAX, 1_000, 1_000),
+        public static final RequestCounts DEFAULT = new RequestCounts(64,
+                new ItemCounts(RangeResponse.KEYS_MAX, LogResponse.ENTRIES_MAX, 1_000),
                 new StreamCounts(16, 1_024), 2, 128, Math.min(Runtime.getRuntime().availableProcessors(), EVENT_LOOPS_MAX));
 
         public RequestCounts {

@@ -19,7 +19,8 @@ public final class RestRoutes {
 
     public static List<Route> of(Gate gate, HttpConfig.HttpLimits limits) {
         KvEndpoint kv = new KvEndpoint(gate, limits);
-        TxnEndpoint transactions = new TxnEndpoint(gate, limits.sizes());
+        TxnEndpoint transactions = new TxnEndpoint(gate);
+        HistoryEndpoint history = new HistoryEndpoint(gate, limits.sizes().rangeBytesMax());
         WatchEndpoint watches = new WatchEndpoint(gate, limits.times().progressMillis());
         LeaseEndpoint leases = new LeaseEndpoint(gate);
         MembersEndpoint members = new MembersEndpoint(gate);
@@ -33,7 +34,7 @@ public final class RestRoutes {
                 Route.get(Paths.KV, "kv_range", Access.KEYS, kv::range),
                 Route.delete(Paths.KV, "kv_delete_prefix", Access.KEYS, transactions::deletePrefix),
                 Route.post(Paths.TXN, "txn", Access.KEYS, true, transactions::transaction),
-                Route.get(Paths.HISTORY, "history", Access.KEYS, transactions::history),
+                Route.get(Paths.HISTORY, "history", Access.KEYS, history::list),
                 Route.get(Paths.WATCH, "watch", Access.KEYS, watches::watch),
                 Route.post(Paths.COMPACT, "compact", Access.ROOT, true, transactions::compact),
                 Route.post(Paths.SESSIONS, "session_open", Access.IDENTITY, false, kv::openSession),

@@ -6,20 +6,16 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.CompactRequest;
 import dev.raftd.api.DeleteResponse;
-import dev.raftd.api.ErrorCode;
-import dev.raftd.api.HistoryResponse;
 import dev.raftd.api.KeyChange;
 import dev.raftd.api.RevisionResponse;
 import dev.raftd.api.TxnRequest;
 import dev.raftd.api.TxnResponse;
 import dev.raftd.server.gate.Answer;
 import dev.raftd.server.gate.Gate;
-import dev.raftd.server.gate.KeyView;
 import dev.raftd.server.http.BadRequestException;
 import dev.raftd.server.http.ClientRequest;
 import dev.raftd.server.http.Exchange;
 import dev.raftd.server.http.JsonBodies;
-import dev.raftd.server.http.Query;
 import dev.raftd.server.kv.Compare;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.Operation;
@@ -28,32 +24,25 @@ import dev.raftd.server.kv.RangeQuery;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.mvcc.KeyVersion;
-import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.replica.CommandResult;
 import dev.raftd.server.replica.KeyWriteReply;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Transactions, deletes by prefix, history and compaction.
+/// Transactions, deletes by prefix and compaction.
 final class TxnEndpoint {
-    private static final int HISTORY_MAX = 1_000;
-
     private final ObjectReader txnReader = JsonBodies.reader(TxnRequest.class)
             .without(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
     private final ObjectReader compactReader = JsonBodies.reader(CompactRequest.class);
     private final ObjectWriter txnResponses = JsonBodies.writer(TxnResponse.class);
     private final ObjectWriter deleteResponses = JsonBodies.writer(DeleteResponse.class);
-    private final ObjectWriter historyResponses = JsonBodies.writer(HistoryResponse.class);
     private final ObjectWriter revisionResponses = JsonBodies.writer(RevisionResponse.class);
     private final Gate gate;
-    private final HttpConfig.RequestSizes sizes;
 
-    TxnEndpoint(Gate gate, HttpConfig.RequestSizes sizes) {
+    TxnEndpoint(Gate gate) {
         this.gate = gate;
-        this.sizes = sizes;
     }
 
     /// Passes the result of an applied command to `ok`, or responds with an error if the store rejected the command.
@@ -181,33 +170,6 @@ final class TxnEndpoint {
                 KvEndpoint.requestId(request),
                 exchange.reply((CommandResult result) -> ifApplied(exchange, result, applied -> exchange.json(deleteResponses,
                         new DeleteResponse(applied.revision(), ((OperationResult.Deleted) applied.results().getFirst()).count())))));
-    }
-
-    void history(ClientRequest request, Exchange exchange) throws BadRequestException {
-        Query query = request.query("key", "serializable");
-        Bytes key = query.bytes("key");
-        if (key == null || key.isEmpty()) {
-            throw new BadRequestException(ErrorCode.KEY_EMPTY, "parameter key is missing");
-        }
-        gate.keys().read(exchange.caller(), KeyRange.of(key), query.flag("serializable"),
-                exchange.reply(store -> exchange.respond(JsonBodies.MEDIA_TYPE, store.holding(out -> {
-                    out.pace();
-                    historyResponses.writeValue(out, new HistoryResponse(store.revision(), newestChanges(store, key)));
-                }))));
-    }
-
-    private List<KeyChange> newestChanges(KeyView store, Bytes key) {
-        ArrayDeque<KeyVersion> newest = new ArrayDeque<>();
-        long[] bytes = {0};
-        store.versions(KeyRange.of(key), version -> {
-            newest.add(version);
-            bytes[0] += version.size();
-            while (newest.size() > HISTORY_MAX || newest.size() > 1 && bytes[0] > sizes.rangeBytesMax()) {
-                bytes[0] -= newest.remove().size();
-            }
-            return true;
-        });
-        return newest.stream().map(version -> change(version, null)).toList();
     }
 
     static KeyChange change(KeyVersion v, @Nullable KeyVersion previous) {

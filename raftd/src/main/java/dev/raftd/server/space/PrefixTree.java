@@ -167,13 +167,6 @@ final class PrefixTree {
     }
 
     List<KeyRange> visibleParts(KeyRange keys) {
-        List<KeyRange> parts = new ArrayList<>(1);
-        for (KeyRange range : visible) {
-            Bytes from = range.from().compareTo(keys.from()) > 0 ? range.from() : keys.from();
-            if (range.contains(from) && keys.contains(from)) {
-                parts.add(new KeyRange(from, !range.to().isEmpty() && keys.contains(range.to()) ? range.to() : keys.to()));
-            }
-        }
-        return parts;
+        return keys.partsIn(visible);
     }
 }

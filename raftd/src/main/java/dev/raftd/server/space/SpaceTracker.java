@@ -133,15 +133,16 @@ public final class SpaceTracker {
 
     /// The tree of prefixes. Takes some milliseconds.
     ///
-    /// @param readable only these keys count; sorted, and without overlaps
+    /// @param readable only these keys count; sorted ranges that neither overlap nor touch
     public SpaceResponse report(StoreView store, SpaceQuery query, List<KeyRange> readable) {
         List<Point<SizeProfile>> known = profiles.points();
         PrefixTree tree = new PrefixTree(store.sizes(), readable);
         Branch root = tree.build(query.prefix(), new Effort(query.depth(), query.limit(), REPORT_STEPS, REPORT_MEASURED_MAX));
         long growthMillis = known.isEmpty() ? 0 : sampledMillis - known.getFirst().millis();
+        boolean isPartial = readable.stream().noneMatch(keys -> keys.encloses(root.keys));
         return new SpaceResponse(member, store.revision(), growthMillis, node(root, branch -> growthMillis == 0
                 ? 0
-                : growth(known.getFirst().value(), store.sizes(), tree.visibleParts(branch.keys), readable.equals(ALL_KEYS))));
+                : growth(known.getFirst().value(), store.sizes(), tree.visibleParts(branch.keys), readable.equals(ALL_KEYS))), isPartial);
     }
 
     /// An estimate depends on the size of the neighbouring keys, so only a caller who may read all keys gets one.

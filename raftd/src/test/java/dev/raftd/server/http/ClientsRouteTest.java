@@ -102,6 +102,8 @@ final class ClientsRouteTest extends UsersServerTest {
             assertThat(as(alice, "GET " + target).body()).contains("app/").doesNotContain("secret");
             assertThat(as(guest, "GET " + target).body()).contains("alice").doesNotContain("secret", "app/");
         }
+        assertThat(clients(alice).partial()).isTrue();
+        assertThat(clients(root).partial()).isFalse();
         assertThat(as(root, "GET /v1/why?keys=false").body()).doesNotContain("secret", "app/");
         assertThat(as(null, "GET /metrics").body()).doesNotContain("secret", "alice");
     }

@@ -29,6 +29,13 @@ final class SpaceEndpointTest extends UsersServerTest {
     }
 
     @Test
+    void theAnswerSaysWhetherPermissionsHideAPartOfThePrefix() throws IOException {
+        assertThat(as(alice, "GET /v1/space").body()).contains("\"partial\":true");
+        assertThat(as(alice, "GET /v1/space?prefix=app/").body()).contains("\"partial\":false");
+        assertThat(as(root, "GET /v1/space").body()).contains("\"partial\":false");
+    }
+
+    @Test
     void aDepthOutOfRangeIsRejected() throws IOException {
         RawClient.Response response = as(root, "GET /v1/space?depth=9");
         assertThat(response.status()).isEqualTo(400);

@@ -52,6 +52,42 @@ final class TreeEndpointTest extends UsersServerTest {
     }
 
     @Test
+    void aLongKeyDoesNotMakeNextTooLongForAUrl() throws IOException {
+        String key = "long/b" + "x".repeat(20_000);
+        for (String each : List.of("long/a", key)) {
+            assertThat(v3(root, "kv/put", "{'key':'" + base64(each) + "'}")).isEqualTo(OK);
+        }
+        assertThat(tree(root, "?prefix=long/&from=" + tree(root, "?prefix=long/&limit=1").next()).entries()).containsExactly(key(key));
+    }
+
+    @Test
+    void theReadablePartHasEveryPermittedKeyAndCountsNoOther() throws IOException {
+        for (String key : List.of("config/secret", "config/setting-1", "config/setting-2", "config/zone")) {
+            assertThat(v3(root, "kv/put", "{'key':'" + base64(key) + "'}")).isEqualTo(OK);
+        }
+        grant("READ", "config/setting-", "config/setting.");
+        grant("READ", "z", "");
+        grant("WRITE", "session:", "session;");
+        assertThat(tree(alice, "?readable").entries()).containsExactly(folder("app/", 5), folder("config/", 2), key("z"));
+        TreeResponse first = tree(alice, "?readable&prefix=config/&limit=1");
+        TreeResponse second = tree(alice, "?readable&prefix=config/&limit=1&from=" + first.next());
+        assertThat(first.entries()).containsExactly(key("config/setting-1"));
+        assertThat(second).isEqualTo(new TreeResponse(first.revision(), List.of(key("config/setting-2")), null, true));
+        assertThat(tree(guest, "?readable")).isEqualTo(new TreeResponse(first.revision(), List.of(), null, true));
+        assertThat(as(null, "GET /v1/tree?readable").status()).isEqualTo(401);
+        assertThat(requests.openViews()).isZero();
+    }
+
+    @Test
+    void aPrefixThatThePermissionsCoverTogetherIsNotPartial() throws IOException {
+        grant("READ", "session:", "session:5");
+        assertThat(tree(alice, "?readable&prefix=session:").partial()).isTrue();
+        grant("READ", "session:5", "session;");
+        assertThat(tree(alice, "?readable&prefix=session:")).isEqualTo(tree(root, "?prefix=session:"));
+        assertThat(tree(root, "?readable").partial()).isFalse();
+    }
+
+    @Test
     void aUserListsOnlyWhatItMayRead() throws IOException {
         assertThat(tree(alice, "?prefix=app/").entries()).hasSize(4);
         assertThat(as(alice, "GET /v1/tree").body()).contains("permission_denied");

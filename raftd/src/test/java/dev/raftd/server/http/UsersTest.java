@@ -282,7 +282,8 @@ final class UsersTest extends UsersServerTest {
         for (String path : List.of("/v1/status", "/v1/why")) {
             String complete = as(root, "GET " + path).body();
             assertThat(complete).contains("secret*");
-            assertThat(withoutPeriods(as(guest, "GET " + path).body())).isEqualTo(withoutPeriods(complete.replace("secret*", "")));
+            String hidden = complete.replace("secret*", "").replace("\"partial\":false", "\"partial\":true");
+            assertThat(withoutPeriods(as(guest, "GET " + path).body())).isEqualTo(withoutPeriods(hidden));
         }
     }
 

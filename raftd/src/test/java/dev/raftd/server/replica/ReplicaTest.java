@@ -496,6 +496,8 @@ class ReplicaTest {
         assertThat(log.entries().getFirst().type()).isEqualTo("EntryConfChange");
         LogResponse two = ok(cluster.ask(reply -> cluster.replica(leader).inspection().log(2, 0, 2, reply)));
         assertThat(two.entries()).extracting(LogEntry::index).containsExactly(2L, 3L);
+        assertThat(two.next()).isEqualTo(4);
+        assertThat(log.next()).isNull();
     }
 
     @Test
