@@ -1,5 +1,6 @@
 package dev.raftd.api;
 
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.function.IntPredicate;
 
@@ -80,7 +81,7 @@ public final class QuotedText {
     }
 
     private static void hex(StringBuilder out, int value) {
-        out.append(String.format(Locale.ROOT, "\\x%02x", value));
+        HexFormat.of().toHexDigits(out.append("\\x"), (byte) value);
     }
 
     /// Decodes the code point at the offset. Returns INVALID for malformed or overlong UTF-8.
