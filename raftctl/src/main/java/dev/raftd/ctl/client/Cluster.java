@@ -49,6 +49,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -204,11 +205,17 @@ public final class Cluster {
     ///
     /// @return the last page
     public RangeResponse pages(KeySelection keys, long limit, Consumer<RangeResponse> visitor) throws RequestException {
+        return pages(keys, limit, visitor, () -> false);
+    }
+
+    /// @param isCancelled asked before each further page
+    public RangeResponse pages(KeySelection keys, long limit, Consumer<RangeResponse> visitor, BooleanSupplier isCancelled)
+            throws RequestException {
         RangeResponse page = page(keys, limit, null);
         visitor.accept(page);
         KeySelection rest = keys.at(page.revision());
         long remaining = limit - page.kvs().size();
-        for (String next = page.next(); next != null && remaining > 0; next = page.next()) {
+        for (String next = page.next(); next != null && remaining > 0 && !isCancelled.getAsBoolean(); next = page.next()) {
             page = page(rest, remaining, next);
             remaining -= page.kvs().size();
             visitor.accept(page);
@@ -307,8 +314,12 @@ public final class Cluster {
     }
 
     /// The authors of the recent changes of a key, from all members.
-    public ChangeAuthors authors(Bytes key) throws RequestException {
-        return readFromUpgraded(new RequestTarget(Paths.AUTHORS).parameter("key", key), ChangeAuthors.class, "the authors of changes");
+    ///
+    /// @param before the previous page's `next` field, null for the newest changes
+    public ChangeAuthors authors(Bytes key, @Nullable Long before) throws RequestException {
+        RequestTarget target = new RequestTarget(Paths.AUTHORS).parameter("key", key);
+        return readFromUpgraded(before == null ? target : target.parameter("before", before), ChangeAuthors.class,
+                "the authors of changes");
     }
 
     /// Reads from a path that earlier releases do not have.
@@ -440,9 +451,19 @@ public final class Cluster {
         return open(endpoint -> transport.stream(endpoint, target.toString(), WatchFrame.class, timeout));
     }
 
-    public HistoryResponse history(Bytes key, boolean serializable) throws RequestException {
-        RequestTarget target = new RequestTarget(Paths.HISTORY).parameter("key", key);
-        return send(ApiRequest.read((serializable ? target.parameter("serializable", true) : target).toString(), HistoryResponse.class));
+    /// A page of the changes of a key, beginning with the oldest ones.
+    ///
+    /// @param token the previous page's `next` field, null for the first page
+    public HistoryResponse history(Bytes key, boolean serializable, @Nullable String token) throws RequestException {
+        RequestTarget target = new RequestTarget(Paths.HISTORY).parameter("key", key).flag("serializable", serializable);
+        target = token == null ? target.flag("oldest", true) : target.parameter("page", token);
+        return send(ApiRequest.read(target.toString(), HistoryResponse.class));
+    }
+
+    /// The newest page of the changes of a key. A member of 0.6.0 serves no other, and does not say whether there are more.
+    public HistoryResponse newestChanges(Bytes key, boolean serializable) throws RequestException {
+        RequestTarget target = new RequestTarget(Paths.HISTORY).parameter("key", key).flag("serializable", serializable);
+        return send(ApiRequest.read(target.toString(), HistoryResponse.class));
     }
 
     public DeleteResponse deletePrefix(Bytes prefix) throws RequestException {

@@ -23,6 +23,11 @@ final class CommandException extends Exception {
         return new CommandException(ExitCode.USAGE, code, sentence, next);
     }
 
+    /// The command has printed only a part of its result.
+    static CommandException incomplete(String sentence, String next) {
+        return new CommandException(ExitCode.REFUSED, "incomplete", sentence, next);
+    }
+
     static CommandException of(InvalidTextException e) {
         return usage("invalid_text", String.valueOf(e.getMessage()), "then run the command again");
     }

@@ -8,15 +8,23 @@ import dev.raftd.ctl.kubernetes.DiffView;
 import dev.raftd.ctl.view.AuthoredHistory;
 import dev.raftd.ctl.view.AuthoredHistory.AuthoredChange;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /// Prints changes for `--diff`. This is a separate class so that a plain `history` or `watch` does not load the decoder.
 final class DiffOutput {
-    private DiffOutput() {}
+    private final Invocation invocation;
+    private final boolean showsSecrets;
+    private @Nullable Bytes previous;
+    private @Nullable String error;
 
-    /// @throws CommandException after all changes, if some cannot be compared
-    static int history(Invocation invocation, AuthoredHistory history, boolean showsSecrets) throws CommandException {
-        Bytes previous = null;
-        String error = null;
+    /// For the history of one key.
+    DiffOutput(Invocation invocation, boolean showsSecrets) {
+        this.invocation = invocation;
+        this.showsSecrets = showsSecrets;
+    }
+
+    /// Prints the next page.
+    void print(AuthoredHistory history) {
         for (AuthoredChange row : history.changes()) {
             KeyChange change = row.change();
             ChangeAuthor author = row.author();
@@ -29,10 +37,13 @@ final class DiffOutput {
                 error = "at revision " + diff.revision() + ", " + diff.error();
             }
         }
+    }
+
+    /// @throws CommandException if some changes could not be compared
+    void end() throws CommandException {
         if (error != null) {
             throw new CommandException(ExitCode.DAMAGED, "undecodable", error, "'raftctl get KEY --rev N --raw' prints its bytes");
         }
-        return ExitCode.OK;
     }
 
     /// A watch does not report the time of a write. The present is right for a new one, and matches no manager for an old one.

@@ -1,7 +1,11 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ErrorCode;
+import dev.raftd.api.SpaceResponse;
+import dev.raftd.ctl.client.KeySelection;
 import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.view.SpaceView;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -9,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "du", description = {"Shows the keys, bytes, old versions and growth of each prefix as a tree.",
-        "Slashes and colons separate the levels. Only keys that you may read count."})
+        "Slashes and colons separate the levels. Only keys that you may read count; if that is not the whole prefix, the exit status is 1."})
 final class DuCommand implements Callable<Integer> {
     private static final int DEPTH_MAX = 8;
     private static final int LIMIT_MAX = 100;
@@ -34,7 +38,31 @@ final class DuCommand implements Callable<Integer> {
     public Integer call() throws CommandException, RequestException {
         requireWithin("--depth", depth, 0, DEPTH_MAX);
         requireWithin("--limit", limit, 1, LIMIT_MAX);
-        return invocation.showNamed(invocation.cluster().space(Bytes.utf8(prefix), depth, limit), SpaceView::print);
+        Bytes start = Bytes.utf8(prefix);
+        SpaceResponse space = invocation.cluster().space(start, depth, limit);
+        Boolean reported = space.partial();
+        boolean isPartial = reported != null ? reported : isDenied(start);
+        invocation.showNamed(new SpaceResponse(space.member(), space.revision(), space.growthMillis(), space.root(), isPartial),
+                SpaceView::print);
+        if (isPartial) {
+            throw CommandException.incomplete("the keys that you may not read are not counted",
+                    "name a prefix that you may read completely, or ask for READ on "
+                            + (start.isEmpty() ? "all keys" : Printable.quoted(start)));
+        }
+        return ExitCode.OK;
+    }
+
+    /// A member of 0.6.0 does not say whether it has left keys out, but refuses to count them.
+    private boolean isDenied(Bytes start) throws CommandException, RequestException {
+        try {
+            var _ = invocation.cluster().count(new KeySelection(start, 0, true, false));
+            return false;
+        } catch (RequestException e) {
+            if (e.is(ErrorCode.PERMISSION_DENIED)) {
+                return true;
+            }
+            throw e;
+        }
     }
 
     private static void requireWithin(String option, int value, int min, int max) throws CommandException {

@@ -5,13 +5,17 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.ChangeAuthors;
 import dev.raftd.api.ChangeAuthors.ChangeAuthor;
 import dev.raftd.api.ErrorCode;
-import dev.raftd.api.HistoryResponse;
 import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.output.PagedJson;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.view.AuthoredHistory;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -52,26 +56,42 @@ final class HistoryCommand implements Callable<Integer> {
         if (key == null) {
             return IncidentSurvey.show(invocation, Instant.now().minus(INCIDENTS_PERIOD).toEpochMilli());
         }
-        HistoryResponse history = invocation.cluster().history(key, serializable);
-        if (history.changes().isEmpty()) {
+        HistoryPages history = new HistoryPages(invocation, key, serializable);
+        if (history.isEmpty()) {
             throw new CommandException(ExitCode.NOT_FOUND, ErrorCode.KEY_NOT_FOUND.toString(),
                     "key " + Printable.quoted(key) + " never existed, or all its changes have been compacted",
                     diff.isOn() ? "check the key, or read it from the archive with 'get --at'" : ErrorCode.KEY_NOT_FOUND.next());
         }
-        AuthoredHistory authored = AuthoredHistory.of(history, authors(key));
-        return diff.isOn()
-                ? DiffOutput.history(invocation, authored, diff.showsSecrets())
-                : invocation.show(authored, (changes, out) -> changes.print(describe.valueText(invocation), out));
+        Map<Long, ChangeAuthor> authors = authors(key);
+        if (diff.isOn()) {
+            DiffOutput output = new DiffOutput(invocation, diff.showsSecrets());
+            history.forEachPage(page -> output.print(AuthoredHistory.of(page, authors)));
+            output.end();
+        } else if (invocation.isJson()) {
+            AuthoredHistory envelope = new AuthoredHistory(history.revision(), List.of());
+            try (PagedJson json = new PagedJson(invocation.out(), "changes")) {
+                history.forEachPage(page -> json.add(envelope, AuthoredHistory.of(page, authors).changes()));
+                json.end(envelope);
+            }
+        } else {
+            AuthoredHistory.ChangeTable table = new AuthoredHistory.ChangeTable(describe.valueText(invocation), invocation.out());
+            history.forEachPage(page -> table.print(AuthoredHistory.of(page, authors)));
+        }
+        return ExitCode.OK;
     }
 
-    /// The changes are useful without their authors, so a failure is only a warning.
-    private List<ChangeAuthor> authors(Bytes changed) throws CommandException, RequestException {
+    /// By revision; each member remembers a fixed number. The changes are useful without their authors, so a failure is only a warning.
+    private Map<Long, ChangeAuthor> authors(Bytes changed) throws CommandException, RequestException {
+        Map<Long, ChangeAuthor> authors = new HashMap<>();
+        Set<Long> silent = new LinkedHashSet<>();
         try {
-            ChangeAuthors authors = invocation.cluster().authors(changed);
-            if (!authors.missing().isEmpty()) {
-                warn(MemberIds.members(authors.missing()) + " did not answer, so some authors may be missing");
-            }
-            return authors.changes();
+            Long before = null;
+            do {
+                ChangeAuthors page = invocation.cluster().authors(changed, before);
+                page.changes().forEach(author -> authors.putIfAbsent(author.revision(), author));
+                silent.addAll(page.missing());
+                before = page.next();
+            } while (before != null);
         } catch (RequestException e) {
             if (e.kind() == RequestException.RequestFailure.INTERRUPTED) {
                 throw e;
@@ -79,8 +99,11 @@ final class HistoryCommand implements Callable<Integer> {
             if (!e.is(ErrorCode.NOT_FOUND)) {
                 warn("the authors are missing: " + e.problem().code() + ": " + e.problem().detail());
             }
-            return List.of();
         }
+        if (!silent.isEmpty()) {
+            warn(MemberIds.members(List.copyOf(silent)) + " did not answer, so some authors may be missing");
+        }
+        return authors;
     }
 
     private void warn(String text) {

@@ -6,6 +6,8 @@ import dev.raftd.api.StatusResponse.RaftLogStatus;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.output.PagedJson;
+import dev.raftd.ctl.output.Style;
 import dev.raftd.ctl.view.LogView;
 import java.util.List;
 import java.util.Objects;
@@ -28,7 +30,7 @@ final class LogCommand implements Callable<Integer> {
     private @Nullable Long to;
 
     @Option(names = "--limit", paramLabel = "N", //
-            description = "Maximum number of entries (default without --from: 20, or 10 with --all). The member may return fewer.")
+            description = "Maximum number of entries (default: all with --from; otherwise 20, or 10 with --all).")
     private @Nullable Integer limit;
 
     @Option(names = "--all", description = "Show the logs of all members side by side, and mark where they differ.")
@@ -47,28 +49,47 @@ final class LogCommand implements Callable<Integer> {
             return new LogSurvey(from, to, limit).show(invocation);
         }
         Cluster cluster = invocation.member();
-        LogResponse log = from != null ? cluster.log(from, to, limit) : lastEntries(cluster, limit != null ? limit : DEFAULT_LIMIT);
-        List<OverwrittenRange> overwritten = overwritten(cluster, log);
+        LogPages pages = from != null
+                ? new LogPages(cluster, from, to, limit)
+                : lastEntries(cluster, limit != null ? limit : DEFAULT_LIMIT);
+        LogResponse envelope = new LogResponse(pages.page().node(), pages.page().log(), List.of());
+        long first = pages.page().entries().isEmpty() ? Objects.requireNonNullElse(from, 0L) : pages.page().entries().getFirst().index();
+        if (invocation.isJson()) {
+            try (PagedJson json = new PagedJson(invocation.out(), "entries")) {
+                do {
+                    json.add(envelope, pages.page().entries());
+                } while (!invocation.out().isBroken() && pages.advance());
+                LogResponse last = new LogResponse(envelope.node(), envelope.log(), List.of(), pages.next());
+                json.end(new OverwrittenSurvey.WithOverwritten<>(last, overwritten(cluster, first, pages)));
+            }
+            return ExitCode.OK;
+        }
+        LogView view = LogView.begin(envelope, invocation.named(invocation.out()));
+        do {
+            view.print(pages.page().entries());
+        } while (!invocation.out().isBroken() && pages.advance());
         // not on standard output, where programs read the table
         LineOutput notes = invocation.named(invocation.session().err());
-        return invocation.showNamed(new OverwrittenSurvey.WithOverwritten<>(log, overwritten), (_, out) -> {
-            LogView.print(log, out);
-            OverwrittenSurvey.print(overwritten, notes);
-        });
+        Long lowest = from != null ? from : to;
+        if (lowest != null && lowest < envelope.log().firstIndex()) {
+            notes.message(Style.FAINT,
+                    "the log begins at index " + envelope.log().firstIndex() + "; a snapshot has replaced the earlier entries");
+        }
+        OverwrittenSurvey.print(overwritten(cluster, first, pages), notes);
+        return ExitCode.OK;
     }
 
     /// Overwritten entries can lie beyond the end of the log.
-    private List<OverwrittenRange> overwritten(Cluster cluster, LogResponse log) {
-        long first = log.entries().isEmpty() ? Objects.requireNonNullElse(from, 0L) : log.entries().getFirst().index();
-        boolean showsEnd = log.entries().isEmpty() || log.entries().getLast().index() == log.log().lastIndex();
-        long last = showsEnd ? Objects.requireNonNullElse(to, Long.MAX_VALUE) : log.entries().getLast().index();
+    private List<OverwrittenRange> overwritten(Cluster cluster, long first, LogPages pages) {
+        Long next = pages.next();
+        long last = next == null ? Objects.requireNonNullElse(to, Long.MAX_VALUE) : next - 1;
         return OverwrittenSurvey.collect(cluster, List.of(cluster.connected()), first, last);
     }
 
     /// Fetches the last `count` entries up to `--to`, or up to the end of the log. An initial request finds out where the log ends.
-    private LogResponse lastEntries(Cluster cluster, int count) throws RequestException {
+    private LogPages lastEntries(Cluster cluster, int count) throws CommandException, RequestException {
         RaftLogStatus logStatus = cluster.log(null, null, 1).log();
         long end = to != null ? Math.min(to, logStatus.lastIndex()) : logStatus.lastIndex();
-        return cluster.log(Math.max(logStatus.firstIndex(), end - count + 1), end, count);
+        return new LogPages(cluster, Math.min(end, Math.max(logStatus.firstIndex(), end - count + 1)), end, count);
     }
 }

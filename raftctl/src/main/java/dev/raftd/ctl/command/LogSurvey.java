@@ -1,8 +1,8 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.MemberIds;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
-import dev.raftd.api.LogResponse;
 import dev.raftd.api.LogResponse.LogEntry;
 import dev.raftd.api.OverwrittenResponse.OverwrittenRange;
 import dev.raftd.api.StateName;
@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 /// Reads the same indexes from the logs of all members, for `log --all`.
 record LogSurvey(@Nullable Long from, @Nullable Long to, @Nullable Integer limit) {
     private static final int DEFAULT_LIMIT = 10;
-    private static final int LIMIT_MAX = 1_000;
 
     private record Window(long first, long last) {}
 
@@ -57,15 +56,21 @@ record LogSurvey(@Nullable Long from, @Nullable Long to, @Nullable Integer limit
         long last = Math.min(Objects.requireNonNullElse(to, Long.MAX_VALUE),
                 from == null || limit == null ? Long.MAX_VALUE : first + limit - 1);
         List<OverwrittenRange> overwritten = OverwrittenSurvey.collect(cluster, answered, first, last);
-        return invocation.showNamed(new OverwrittenSurvey.WithOverwritten<>(comparison, overwritten), all, (_, out) -> {
+        invocation.showNamed(new OverwrittenSurvey.WithOverwritten<>(comparison, overwritten), all, (_, out) -> {
             comparison.print(out);
             OverwrittenSurvey.print(overwritten, out);
         });
+        List<Long> unread = logs.values().stream().filter(log -> log.log() == null).map(MemberLog::id).toList();
+        if (!unread.isEmpty()) {
+            throw CommandException.incomplete("the log of " + MemberIds.members(unread) + " is left out",
+                    "run 'raftctl why' for the reason");
+        }
+        return ExitCode.OK;
     }
 
     /// By default, the end of the longest log, and the first uncommitted entries of each log, because logs can conflict only there.
     private List<Window> windows(List<RaftLogStatus> logs) {
-        int count = Math.min(LIMIT_MAX, Objects.requireNonNullElse(limit, from == null ? DEFAULT_LIMIT : LIMIT_MAX));
+        int count = Objects.requireNonNullElse(limit, from == null ? DEFAULT_LIMIT : Integer.MAX_VALUE);
         long end = Math.min(logs.stream().mapToLong(RaftLogStatus::lastIndex).max().orElse(0),
                 Objects.requireNonNullElse(to, Long.MAX_VALUE));
         long oldest = logs.stream().mapToLong(RaftLogStatus::firstIndex).min().orElse(1);
@@ -83,14 +88,14 @@ record LogSurvey(@Nullable Long from, @Nullable Long to, @Nullable Integer limit
         RaftLogStatus log = status.log();
         try {
             for (Window window : windows) {
-                // a response has a limited size
-                for (long next = window.first; next <= window.last;) {
-                    LogResponse page = member.log(next, window.last, null);
-                    log = page.log();
-                    page.entries().forEach(entry -> entries.put(entry.index(), entry));
-                    next = Math.max(next, page.entries().isEmpty() ? window.last : page.entries().getLast().index()) + 1;
-                }
+                LogPages pages = new LogPages(member, window.first, window.last, null);
+                do {
+                    log = pages.page().log();
+                    pages.page().entries().forEach(entry -> entries.put(entry.index(), entry));
+                } while (pages.advance());
             }
+        } catch (CommandException e) {
+            return MemberLog.missing(status.self().id(), e.sentence());
         } catch (RequestException e) {
             if (e.is(ErrorCode.PERMISSION_DENIED) || e.kind() == RequestException.RequestFailure.INTERRUPTED) {
                 throw e;

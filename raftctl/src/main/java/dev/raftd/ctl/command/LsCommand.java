@@ -1,8 +1,16 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.RangeResponse;
+import dev.raftd.ctl.client.KeySelection;
 import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.output.PagedJson;
+import dev.raftd.ctl.output.Style;
+import dev.raftd.ctl.output.TextTable;
 import dev.raftd.ctl.view.KeyValueView;
+import dev.raftd.ctl.view.ValueText;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -14,8 +22,6 @@ import picocli.CommandLine.Spec;
 
 @Command(name = "ls", description = "Lists keys in order, with their values and revisions.")
 final class LsCommand implements Callable<Integer> {
-    private static final String DEFAULT_LIMIT = "1000";
-
     private final Invocation invocation;
 
     @Spec
@@ -25,9 +31,8 @@ final class LsCommand implements Callable<Integer> {
     @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Show only keys that start with this text.")
     private String prefix = "";
 
-    @Option(names = "--limit", paramLabel = "N", defaultValue = DEFAULT_LIMIT, //
-            description = "Maximum number of keys (default: ${DEFAULT-VALUE}).")
-    private int limit;
+    @Option(names = "--limit", paramLabel = "N", description = "Maximum number of keys (default: all).")
+    private long limit = Long.MAX_VALUE;
 
     @Option(names = "--serializable", description = "Read from the connected member without a quorum; the values may be stale.")
     private boolean serializable;
@@ -44,7 +49,27 @@ final class LsCommand implements Callable<Integer> {
         if (limit < 1) {
             throw new ParameterException(spec.commandLine(), "--limit must be 1 or more");
         }
-        return invocation.show(invocation.cluster().range(Bytes.utf8(prefix), limit, serializable),
-                (keys, out) -> KeyValueView.range(keys, describe.valueText(invocation), out));
+        KeySelection keys = new KeySelection(Bytes.utf8(prefix), 0, serializable, false);
+        LineOutput out = invocation.out();
+        if (invocation.isJson()) {
+            try (PagedJson json = new PagedJson(out, "kvs")) {
+                RangeResponse last = invocation.cluster().pages(keys, limit, page -> json.add(withoutKeys(page), page.kvs()),
+                        out::isBroken);
+                json.end(withoutKeys(last));
+            }
+        } else {
+            TextTable table = KeyValueView.rangeTable();
+            ValueText values = describe.valueText(invocation);
+            RangeResponse last = invocation.cluster().pages(keys, limit, page -> KeyValueView.range(page, table, values, out),
+                    out::isBroken);
+            if (last.next() != null) {
+                out.line(Style.FAINT, "... more keys exist; raise --limit to see them");
+            }
+        }
+        return ExitCode.OK;
+    }
+
+    private static RangeResponse withoutKeys(RangeResponse page) {
+        return new RangeResponse(page.index(), page.revision(), List.of(), page.next());
     }
 }

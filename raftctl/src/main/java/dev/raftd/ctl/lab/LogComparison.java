@@ -8,6 +8,8 @@ import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.Style;
 import dev.raftd.ctl.output.TextTable;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -37,7 +39,9 @@ public record LogComparison(List<MemberLog> members) {
         }
 
         private Optional<LogEntry> at(long index) {
-            return entries.stream().filter(entry -> entry.index() == index).findFirst();
+            LogEntry wanted = new LogEntry(index, 0, "", 0, "", "", false, false);
+            int position = Collections.binarySearch(entries, wanted, Comparator.comparingLong(LogEntry::index));
+            return position < 0 ? Optional.empty() : Optional.of(entries.get(position));
         }
 
         private String cell(long index) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A table whose columns are as wide as their widest cell. Numbers are right-aligned. Columns are separated by two spaces, or by one if
 /// that makes the table fit on the screen.
@@ -20,6 +21,8 @@ public final class TextTable {
     private List<String> truncatable = List.of();
     private List<String> optional = List.of();
     private boolean wrapsLastColumn;
+    /// The widest cells of the rows that [#printPage] has removed; null before its first call.
+    private int @Nullable [] printedWidths;
 
     private record TextRow(List<String> cells, Style style, List<String> notes) {}
 
@@ -80,10 +83,20 @@ public final class TextTable {
         return new Layout(widths(), out.columnsMax()).totalWidth(1) <= out.columnsMax();
     }
 
+    /// Prints the rows and removes them, for a table that is too long to keep. Only the first page has headings, and a column never gets
+    /// narrower.
+    public void printPage(LineOutput out) {
+        print(out);
+        printedWidths = widths();
+        rows.clear();
+    }
+
     void print(LineOutput out) {
         rows.forEach(row -> row.cells.replaceAll(out::named));
         Layout layout = new Layout(widths(), out.columnsMax());
-        out.line(Style.HEADING, layout.format(headings));
+        if (printedWidths == null) {
+            out.line(Style.HEADING, layout.format(headings));
+        }
         for (TextRow row : rows) {
             String line = layout.format(row.cells);
             if (wrapsLastColumn && width(line) > out.columnsMax()) {
@@ -174,7 +187,7 @@ public final class TextTable {
 
     private int[] widths() {
         int[] widths = new int[headings.size()];
-        Arrays.setAll(widths, i -> width(headings.get(i)));
+        Arrays.setAll(widths, i -> printedWidths == null ? width(headings.get(i)) : printedWidths[i]);
         for (TextRow row : rows) {
             for (int i = 0; i < widths.length; i++) {
                 widths[i] = Math.max(widths[i], width(row.cells.get(i)));

@@ -109,6 +109,9 @@ public final class ClientsView {
             Paragraph.print(Style.FAINT, "counts are approximate: a share may be up to "
                     + count(points, "percentage point", "percentage points") + " too low", out);
         }
+        if (answer.partial()) {
+            Paragraph.print(Style.FAINT, "only prefixes and keys that you may read are named", out);
+        }
         if (!isEmpty) {
             out.line("");
             out.withoutNames().table(table);

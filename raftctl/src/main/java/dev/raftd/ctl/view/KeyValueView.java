@@ -10,7 +10,6 @@ import dev.raftd.api.TxnResponse;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
-import dev.raftd.ctl.output.Style;
 import dev.raftd.ctl.output.TextTable;
 
 /// Results of reading and writing keys.
@@ -31,16 +30,17 @@ public final class KeyValueView {
         }
     }
 
-    public static void range(RangeResponse answer, ValueText values, LineOutput out) {
-        TextTable table = new TextTable("KEY", "VALUE", "CREATED", "MODIFIED", "VERSION").cut("KEY", "VALUE");
+    public static TextTable rangeTable() {
+        return new TextTable("KEY", "VALUE", "CREATED", "MODIFIED", "VERSION").cut("KEY", "VALUE");
+    }
+
+    /// Prints the next page of a [#rangeTable].
+    public static void range(RangeResponse answer, TextTable table, ValueText values, LineOutput out) {
         for (KeyValue kv : answer.kvs()) {
             table.row(Printable.word(kv.key()), Printable.cut(values.word(kv.key(), kv.value()), VALUE_CHARACTERS_MAX),
                     kv.createRevision(), kv.modRevision(), kv.version());
         }
-        out.table(table);
-        if (answer.next() != null) {
-            out.line(Style.FAINT, "... more keys exist; raise --limit to see them");
-        }
+        table.printPage(out);
     }
 
     public static void written(WriteResponse answer, LineOutput out) {

@@ -7,22 +7,33 @@ import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.Style;
 import dev.raftd.ctl.output.TextTable;
+import java.util.List;
 
 /// Log entries of a member, and how far its log is durable, committed and applied.
 public final class LogView {
     private static final int TEXT_CHARACTERS_MAX = 80;
 
-    private LogView() {}
+    private final TextTable table = new TextTable("INDEX", "TERM", "TYPE", "SIZE", "STATE", "DURABLE", "TEXT").wrapLastColumn();
+    private final LineOutput out;
 
-    public static void print(LogResponse answer, LineOutput out) {
+    private LogView(LineOutput out) {
+        this.out = out;
+    }
+
+    /// Prints the positions of the log.
+    public static LogView begin(LogResponse answer, LineOutput out) {
         out.message(Style.HEADING, MemberIds.member(answer.node()) + "  " + ViewText.logPositions(answer.log()));
-        TextTable table = new TextTable("INDEX", "TERM", "TYPE", "SIZE", "STATE", "DURABLE", "TEXT").wrapLastColumn();
-        for (LogEntry entry : answer.entries()) {
+        return new LogView(out);
+    }
+
+    /// Prints the next page.
+    public void print(List<LogEntry> entries) {
+        for (LogEntry entry : entries) {
             // A majority can commit an entry before this member has written it, so the state does not imply durability.
             String state = entry.applied() ? "applied" : entry.committed() ? "committed" : entry.place();
             table.row(entry.index(), entry.term(), entry.type(), entry.sizeBytes(), state,
                     ViewText.yesOrNo(entry.place().equals("stable")), Printable.cut(entry.text(), TEXT_CHARACTERS_MAX));
         }
-        out.table(table);
+        table.printPage(out);
     }
 }

@@ -39,6 +39,7 @@ public final class SpaceView {
         view.add(space.root(), "");
         out.withoutNames().table(view.table);
         out.line(MemberIds.member(space.member()) + ", revision " + space.revision() + "; "
+                + (Boolean.TRUE.equals(space.partial()) ? "only keys that you may read; " : "")
                 + (space.growthMillis() == 0
                         ? "growth is not known yet"
                         : "growth in the last " + ViewText.duration(space.growthMillis())));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Alarm;
 import dev.raftd.api.Bytes;
+import dev.raftd.api.CountResponse;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Journey.JourneyMember;
 import dev.raftd.api.Journey;
@@ -17,12 +18,16 @@ import dev.raftd.api.Outcome;
 import dev.raftd.api.RangeResponse;
 import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.api.ReadyResponse;
+import dev.raftd.api.SpaceResponse;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.api.TxnResponse;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.ctl.client.FakeMember;
 import dev.raftd.ctl.client.Samples;
+import dev.raftd.ctl.client.UsageSamples;
 import dev.raftd.ctl.command.Ctl.Run;
+import java.io.OutputStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -418,11 +423,61 @@ class CommandsTest {
         assertThat(run("log", "--from", "120", "--to", "121", "--limit", "5", "-o", "json").out()).contains("\"place\":\"unstable\"");
     }
 
+    private static LogResponse entries(long from, long to) {
+        return new LogResponse(1, Samples.status(2, 2, 121, 121).log(),
+                LongStream.rangeClosed(from, to).mapToObj(i -> new LogEntry(i, 3, "EntryNormal", 0, "", "stable", true, true)).toList());
+    }
+
+    @Test
+    void logContinuesWithoutNextAndReportsATruncationBetweenPages() {
+        member.on("GET /v1/log?from=100", entries(100, 104)).on("GET /v1/log?from=105&to=122", entries(105, 109))
+                .on("GET /v1/log?from=110&to=122", entries(115, 122));
+        Run run = run("log", "--from", "100");
+        assertThat(run.status()).isEqualTo(1);
+        assertThat(run.out()).hasLineCount(12);
+        assertThat(run.err()).contains("the entries 110 to 122 are left out, because the log was truncated");
+    }
+
+    @Test
+    void logDoesNotJoinTheLogsOfTwoMembers() {
+        LogResponse rest = entries(105, 122);
+        member.on("GET /v1/log?from=100", entries(100, 104)).on("GET /v1/log", new LogResponse(2, rest.log(), rest.entries()));
+        assertThat(run("log", "--from", "100").err()).contains("member 2 answered instead of member 1");
+    }
+
+    @Test
+    void logSaysThatItBeginsAfterTheRequestedIndex() {
+        member.on("GET /v1/log?from=1&to=3", entries(2, 3));
+        Run run = run("log", "--from", "1", "--to", "3");
+        assertThat(run.status()).isZero();
+        assertThat(run.err()).contains("the log begins at index 2");
+    }
+
+    @Test
+    void lsStopsWhenItsReaderHasGone() throws IOException {
+        member.on("GET /v1/kv", new RangeResponse(1, 7, List.of(Samples.kv("a", "1")), "YQ")).on("GET /v1/kv",
+                new RangeResponse(1, 7, List.of(), null));
+        OutputStream closed = OutputStream.nullOutputStream();
+        closed.close();
+        Ctl.at(member.url()).runInto(closed, "ls");
+        assertThat(member.requests()).hasSize(1);
+    }
+
+    @Test
+    void duFindsOutWhetherRelease060HasLeftKeysOut() {
+        SpaceResponse space = UsageSamples.space("jobs/");
+        member.text("GET /v1/space", 200, "application/json", FakeMember.json(space).replace(",\"partial\":false", ""))
+                .on("GET /v1/kv?prefix=jobs%2F&count=true&serializable=true", new CountResponse(7, 10))
+                .refuse("GET /v1/kv", ErrorCode.PERMISSION_DENIED, null);
+        assertThat(run("du", "jobs/").status()).isZero();
+        assertThat(run("du").status()).isEqualTo(1);
+        assertThat(run("du").out()).contains("only keys that you may read");
+    }
+
     @Test
     void logShowsTheLastEntriesByDefault() {
-        LogResponse answer = new LogResponse(1, Samples.status(2, 2, 121, 121).log(), List.of());
-        member.on("GET /v1/log?limit=1", answer).on("GET /v1/log?from=103&to=122&limit=20", answer).on("GET /v1/log?from=2&to=3&limit=9",
-                answer);
+        member.on("GET /v1/log?limit=1", entries(2, 2)).on("GET /v1/log?from=103&to=122&limit=20", entries(103, 122))
+                .on("GET /v1/log?from=2&to=3&limit=9", entries(2, 3));
         assertThat(run("log").status()).isZero();
         assertThat(run("log", "--to", "3", "--limit", "9").status()).isZero();
     }

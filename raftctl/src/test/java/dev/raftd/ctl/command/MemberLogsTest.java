@@ -7,9 +7,11 @@ import dev.raftd.api.LogResponse;
 import dev.raftd.api.LogResponse.LogEntry;
 import dev.raftd.api.Member;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.api.StatusResponse.RaftLogStatus;
 import dev.raftd.ctl.client.FakeMember;
 import dev.raftd.ctl.client.Samples;
 import dev.raftd.ctl.command.Ctl.Run;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,23 +49,27 @@ class MemberLogsTest {
     void showsAConflictFarBeforeTheEndOfTheLongestLog() {
         one.on("GET /v1/log?from=113&to=122", log(leader, 113, 122, 3)).on("GET /v1/log?from=100&to=110", log(leader, 100, 101, 3))
                 .on("GET /v1/log?from=102&to=110", log(leader, 102, 110, 3));
-        two.on("GET /v1/log?from=113&to=122", log(lagging, 1, 0, 2)).on("GET /v1/log?from=100&to=110", log(lagging, 100, 110, 2));
+        LogResponse shorter = new LogResponse(2, new RaftLogStatus(2, 110, lagging.log().snapshot(), 100, 100, 100, lagging.log().stable()),
+                List.of());
+        two.on("GET /v1/log?from=113&to=122", shorter).on("GET /v1/log?from=100&to=110", log(lagging, 100, 110, 2));
         assertThat(Ctl.at(one.url()).run("log", "--all").out()).containsSubsequence("| 100  101  102 ", "|[2]  [3]  [3] ", "|[2]   2    2 ",
                 "| ?    ?    ? ", "|      !    ! ", "\n\n", "| 113 ", "| ^ ", "member 3: connection refused");
+        assertThat(Ctl.at(one.url()).run("log", "--all").status()).isEqualTo(1);
+        assertThat(Ctl.at(one.url()).run("log", "--all").err()).contains("the log of member 3 is left out");
         assertThat(Ctl.at(one.url()).run("log", "--all").out()).contains(" t~ being stored\ndiffers: ");
         assertThat(Ctl.at(one.url()).onScreen().run("log", "--all").out()).contains(" t~ being stored\n         t  stored on this member");
     }
 
     @Test
     void aScreenWrapsTheHeaderOfALogBetweenItsFields() {
-        one.on("GET /v1/log?from=1", log(leader, 1, 0, 2));
+        one.on("GET /v1/log?from=1", log(leader, 2, 122, 2));
         assertThat(Ctl.at(one.url()).onScreen().run("log", "--from", "1").out()).contains("  applied 122\n  stable 120  unstable ");
     }
 
     @Test
     void connectChoosesAMemberThatIsNoEndpointAndOnlyKeysFailOver() {
-        one.on("GET /v1/log?from=1", log(leader, 1, 0, 2)).on("GET /v1/kv/k", Samples.got(Bytes.utf8("from one")));
-        two.on("GET /v1/log?from=1", log(lagging, 1, 0, 2)).hangUp("GET /v1/kv/k").hangUp("GET /v1/ready?last=10");
+        one.on("GET /v1/log?from=1", log(leader, 2, 122, 2)).on("GET /v1/kv/k", Samples.got(Bytes.utf8("from one")));
+        two.on("GET /v1/log?from=1", log(lagging, 2, 122, 2)).hangUp("GET /v1/kv/k").hangUp("GET /v1/ready?last=10");
         Run run = Ctl.at(one.url()).input("connect 2\nconnect 3\nconnect 9\nget k\nready\nlog --from 1\nconnect\nlog --from 1\n").run();
         assertThat(run.out()).containsSubsequence("connected to member 2", "from one", "member 2  first", "member 1  first");
         assertThat(run.err()).containsSubsequence("member 3 does not answer", "use one of 1, 2, 3", "no endpoint answered: " + two.url(),
