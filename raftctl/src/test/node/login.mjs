@@ -56,13 +56,40 @@ async function showsTheCluster(page) {
     assert.equal(await page.locator('#login').isVisible(), false);
 }
 
-/** The user may read the prefix app/, and write nothing. */
+/** The user may read the 500 keys with the prefix team/config/setting-, and the key team/motto. */
+async function checkPartlyReadableFolders(page) {
+    const tree = page.locator('#tree');
+    await shows(page, '#tree > .hint', 'Only the keys that you may read');
+    await shows(page, '#tree button', /^team\/501$/);
+    await tree.getByText('team/').click();
+    await tree.getByText('motto').click();
+    await shows(page, '#value-text', 'onward');
+    await tree.getByText('config/').click();
+    for (let shown = 100; shown < 500; shown += 100) {
+        await tree.getByText('setting-').nth(shown - 1).waitFor();
+        await tree.getByRole('button', {name: 'Show more'}).click();
+    }
+    await tree.getByText('setting-').nth(499).waitFor();
+    assert.equal(await tree.getByRole('button', {name: 'Show more'}).count(), 0);
+    await tree.getByText('app/').scrollIntoViewIfNeeded();
+    await page.screenshot({path: join(folder, 'permissions.png')});
+    await page.locator('#filter').fill('hidden/');
+    await shows(page, '#tree', /^No keys that you may read.$/);
+    await page.locator('#filter').fill('app/');
+    await shows(page, '#tree', /^colour$/);
+    await page.locator('#filter').fill('');
+}
+
+/** The user may read the prefix app/ and some other keys, and write nothing. */
 async function checkLimitedUser(page) {
     await shows(page, '#summary', '2 of 2 members connected');
-    await shows(page, '#space-rows', 'colour');
+    await shows(page, '#space-rows', 'config/');
+    await shows(page, '#space-hint', 'Only the keys that you may read');
+    await shows(page, '#clients-hint', 'that you may read');
     await shows(page, '#client-rows', 'root');
     assert.doesNotMatch(await page.locator('body').textContent(), /secret/);
     await page.locator('#keys-tab').click();
+    await checkPartlyReadableFolders(page);
     await page.locator('#tree').getByText('app/').click();
     await page.locator('#tree').getByText('colour').click();
     await shows(page, '#value-text', 'red');
@@ -122,7 +149,9 @@ const browser = await chromium.launch({executablePath, args: ['--no-sandbox', '-
     '--disable-background-networking', '--disable-component-update', '--disable-sync']});
 try {
     for (const command of ['user add root:first', 'user add \'<b>eve</b>:eve\'', 'role add app', 'role grant-permission app read app/ --prefix',
-        'user grant-role \'<b>eve</b>\' app', 'auth enable', 'put app/colour red', 'put secret/plan x']) {
+        'user grant-role \'<b>eve</b>\' app', 'auth enable', 'put app/colour red', 'put secret/plan x', 'put team/config/secret x',
+        'role grant-permission app read team/config/setting- --prefix', 'role grant-permission app read team/motto', 'put team/motto onward',
+        ...Array.from({length: 500}, (_, i) => `put team/config/setting-${i} x`)]) {
         await raftctl(command);
     }
     execFileSync(join(bin, 'raftd'), ['certs', '--dir', certs, '--anonymous-client', 'browser']);

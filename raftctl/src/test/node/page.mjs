@@ -39,9 +39,10 @@ let killed = null;
 /** The page that was opened last. */
 let current = null;
 
-/** The browser also logs the request for a key or a lease that was deleted. */
+/** The browser also logs the request for a key or a lease that was deleted, and for revisions that were compacted. */
 function isExpected(error, url) {
-    return NETWORK_CHANGED.test(error) || /status of 404/.test(error) && /\/v1\/(kv|leases)\//.test(url);
+    return NETWORK_CHANGED.test(error) || /status of 404/.test(error) && /\/v1\/(kv|leases)\//.test(url)
+        || /status of 410/.test(error) && url.includes('/v1/history?');
 }
 
 async function open(url, options = {}) {

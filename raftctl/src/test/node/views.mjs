@@ -80,6 +80,16 @@ export function viewChecks(url, open) {
             await page.context().close();
         },
 
+        'sums up the prefixes that the table of the space has no room for': async () => {
+            for (let i = 0; i < 11; i++) {
+                await put(`parts/${'abcdefghijk'[i]}/key`, '');
+            }
+            const page = await open(url);
+            await page.locator('#space-rows').getByRole('button', {name: 'parts/'}).click();
+            await shows(page, '#space-rows tr', /^other3/);
+            await page.context().close();
+        },
+
         'shows the current size of the store, like the space, instead of the last sample': async () => {
             const page = await open(url);
             const samples = await (await fetch(`${url}/v1/incidents/cluster?since=0`)).text();
@@ -139,6 +149,36 @@ export function viewChecks(url, open) {
             await shows(page, '#value-text', 'blue');
             await fetch(`${url}/v1/leases/${id}`, {method: 'DELETE'});
             await shows(page, '#key-note', 'This key does not exist');
+            await page.context().close();
+        },
+
+        'reaches every revision, and shows an earlier one with its own facts': async () => {
+            for (let version = 1; version <= 1060; version++) {
+                await put('busy', version === 1 ? 'x'.repeat(300) : `v${version}`);
+            }
+            const page = await openKey('busy');
+            const versions = [];
+            for (const [first, hint] of [[1060, 'Older ones exist'], [1010, 'Older ones exist'], [10, 'These are the oldest']]) {
+                if (versions.length > 0) {
+                    await click(page, 'Older');
+                }
+                await shows(page, '#revision-rows tr:first-child td', new RegExp(`^version ${first}\\b`));
+                await shows(page, '#revisions-hint', hint);
+                versions.push(...(await page.locator('#revision-rows td:nth-child(2)').allTextContents()).map(words => parseInt(words.slice(8))));
+                assert.equal(await page.locator('#revision-rows tr').filter({hasNotText: MARKUP}).count(), 0, 'each change has its author');
+            }
+            assert.deepEqual(versions, Array.from({length: 1060}, (_, i) => 1060 - i));
+            const oldest = page.locator('#revision-rows button').last();
+            await oldest.click();
+            await shows(page, '#key-note', 'not the current one');
+            assert.deepEqual(await page.locator('#key-facts dd:visible').allInnerTexts(), ['300 B', '1', await oldest.textContent(), 'none']);
+
+            await click(page, 'Newer');
+            await shows(page, '#revision-rows tr:first-child td', /^version 1010$/);
+            const revision = Number(await page.locator('#revision-rows button').first().textContent());
+            await fetch(`${url}/v1/compact`, {method: 'POST', headers: {'Content-Type': 'application/json'}, body: JSON.stringify({revision})});
+            await click(page, 'Older');
+            await shows(page, '#revisions-hint', 'was compacted');
             await page.context().close();
         },
 

@@ -38,12 +38,13 @@ export class Clients {
             text(byId('clients-hint'), `${capitalized(problem.detail)}.`);
             return;
         }
-        const {clients, total, coveredMillis, missing, hotKeys: [hot]} = body;
+        const {clients, total, coveredMillis, missing, partial, hotKeys: [hot]} = body;
         const perSecond = amount => 1000 * amount / Math.max(1, coveredMillis);
         const period = `in the last ${duration(coveredMillis)}`;
         replaceKeepingFocus(byId('clients-hint'), [
             total.requests === 0 ? `No requests ${period}.` : `${rate(perSecond(total.requests))} requests/s ${period}.`,
-            clients.length > ROWS_MAX ? ` The table has the ${ROWS_MAX} heaviest clients.` : '',
+            clients.length > ROWS_MAX ? ` The table has the ${ROWS_MAX} heaviest clients; 'raftctl clients' lists more.` : '',
+            partial ? ' Only prefixes and keys that you may read are named.' : '',
             missing.length > 0 ? ` Without the requests to ${missing.length === 1 ? 'member' : 'members'} ${missing.join(', ')}.` : '',
             ...hot ? [` Most failed compares (${count(hot.failedCompares)}): `, el('a', {href: keyLink(fromApi(hot.key))}, shown(fromApi(hot.key), 80))] : []]);
         byId('client-table').hidden = clients.length === 0;

@@ -43,7 +43,7 @@ export class Incidents {
         const rows = merged([...this.#reports].flatMap(([id, incidents]) => withDurations(id, incidents)))
             .filter(incident => incident.at >= since);
         const shortened = `The last ${ROWS_MAX} of ${rows.length}. To see all of them, run 'raftctl history'.`;
-        text(byId('incidents-hint'), gap || (rows.length === 0 ? 'None.' : rows.length > ROWS_MAX ? shortened : ''));
+        text(byId('incidents-hint'), rows.length > ROWS_MAX ? `${gap} ${shortened}`.trim() : gap || (rows.length === 0 ? 'None.' : ''));
         this.#list.replaceChildren(...rows.slice(0, ROWS_MAX).map(row));
         byId('peak-list').replaceChildren(...peaks(this.#samples, since));
     }

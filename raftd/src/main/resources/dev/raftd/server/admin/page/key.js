@@ -12,7 +12,9 @@ const REFRESH_MILLIS = 5000;
 const CHANGE_MILLIS = 500;
 const TEXT_LENGTH_MAX = 65_536;
 const HEX_BYTES_MAX = 1024;
-const REVISIONS_MAX = 50;
+/** The newest page is small, because it is read again after each change. */
+const NEWEST_REVISIONS = 50;
+const OLDER_REVISIONS = 1000;
 const PATH_BYTES_MAX = 2000;
 
 /** Returns {kv}, which is null if the key does not exist, or {problem}. */
@@ -31,17 +33,40 @@ async function read(key) {
     return {kv: kv ? {...kv, key, value: fromApi(kv.value), lease: kv.lease === '0' ? null : BigInt.asUintN(64, BigInt(kv.lease)).toString(16)} : null};
 }
 
+/**
+ * Returns {changes, next, authors} with the newest change first, or {problem}.
+ *
+ * @param page null for the newest changes
+ */
+async function readRevisions(key, page) {
+    if (key.length > PATH_BYTES_MAX) {
+        return {problem: {detail: 'the key is too long for a URL'}};
+    }
+    const range = page === null ? `limit=${NEWEST_REVISIONS}` : `limit=${OLDER_REVISIONS}&page=${page}`;
+    const {body, problem} = await call(`/v1/history?serializable&key=${toUrl(key)}&${range}`);
+    if (!body) {
+        return {problem};
+    }
+    const changes = body.changes.toReversed();
+    const before = page === null ? '' : `&before=${changes[0].revision + 1}`;
+    const authors = changes.length === 0 ? {} : await call(`/v1/authors?key=${toUrl(key)}${before}`);
+    return {changes, next: body.next, authors: new Map(authors.body?.changes.map(change => [change.revision, change]))};
+}
+
 export class KeyPanel {
     #poller = new Poller(byId('key'), REFRESH_MILLIS, () => this.#refresh());
     #key = '';
     /** The current version; null if the key does not exist. */
     #kv = null;
-    #changes = [];
-    #authors = new Map();
-    /** The key's revision when its changes were last requested, and that time. */
-    #listed = {revision: null, at: 0};
+    /** The page of revisions that is shown; see readRevisions. */
+    #revisions = {};
+    /** The tokens of the pages that the user has turned to. The last one is shown, or else the newest page. */
+    #pages = [];
+    /** The key's revision when its changes were last requested, and that time; null if they must be requested. */
+    #listed = null;
     /** The older change that the user chose; null for the current version. */
     #older = null;
+    #note = '';
     #drawnValue = null;
     #watch = null;
     #timer = 0;
@@ -54,6 +79,8 @@ export class KeyPanel {
             el('a', {href, download: 'value'}).click();
             URL.revokeObjectURL(href);
         });
+        byId('older-revisions').addEventListener('click', () => this.#turn([...this.#pages, this.#revisions.next]));
+        byId('newer-revisions').addEventListener('click', () => this.#turn(this.#pages.slice(0, -1)));
         for (const name of ['visibilitychange', 'viewchange']) {
             document.addEventListener(name, () => this.#follow());
         }
@@ -63,15 +90,23 @@ export class KeyPanel {
     select(key) {
         if (key !== this.#key) {
             this.#key = key;
-            this.#kv = this.#older = null;
-            this.#changes = [];
-            this.#authors = new Map();
+            this.#kv = this.#older = this.#listed = null;
+            this.#revisions = {};
+            this.#pages = [];
             text(byId('key-title'), shown(key, 1000));
-            this.#draw('Loading …');
+            this.#note = 'Loading …';
+            this.#draw();
         }
         byId('key').hidden = key === '';
         byId('no-key').hidden = key !== '';
         byId('key').scrollIntoView({block: 'nearest'});
+    }
+
+    #turn(pages) {
+        this.#pages = pages;
+        this.#listed = null;
+        this.#drawRevisions();
+        this.#poller.now();
     }
 
     #follow() {
@@ -97,38 +132,61 @@ export class KeyPanel {
         if (key !== this.#key) {
             return;
         }
-        // A long history can have megabytes, so it does not follow every change.
-        const isDue = this.#changes.length < REVISIONS_MAX || Date.now() >= this.#listed.at + REFRESH_MILLIS;
-        const isChanged = (isDue && kv?.modRevision !== this.#listed.revision) || this.#changes.length === 0;
-        this.#listed = isChanged ? {revision: kv?.modRevision, at: Date.now()} : this.#listed;
         this.#kv = kv;
-        const note = problem ? `${capitalized(problem.detail)}.` : kv ? '' : 'This key does not exist.';
-        this.#draw(note);
-        const details = query => key.length <= PATH_BYTES_MAX && isChanged && !problem ? call(`${query}key=${toUrl(key)}`) : {};
-        const [history, authors, lease] = await Promise.all([details('/v1/history?serializable&'), details('/v1/authors?'),
+        this.#note = problem ? `${capitalized(problem.detail)}.` : kv ? '' : 'This key does not exist.';
+        this.#draw();
+        const pages = this.#pages;
+        const listed = {revision: kv?.modRevision, at: Date.now()};
+        const [revisions, lease] = await Promise.all([!problem && this.#isListDue() ? readRevisions(key, pages.at(-1) ?? null) : null,
             kv?.lease ? call(`/v1/leases/${kv.lease}`) : {}]);
-        if (key === this.#key) {
-            this.#changes = history.body?.changes.slice(-REVISIONS_MAX).reverse() ?? (isChanged ? [] : this.#changes);
-            this.#authors = authors.body ? new Map(authors.body.changes.map(change => [change.revision, change])) : this.#authors;
+        if (key === this.#key && pages === this.#pages) {
             text(byId('lease-time'), lease.body ? `${lease.body.remainingSeconds} of ${lease.body.ttlSeconds} s left` : '');
-            this.#draw(note);
+            if (revisions) {
+                this.#revisions = revisions;
+                this.#listed = listed;
+                this.#drawRevisions();
+            }
         }
     }
 
-    #draw(note) {
-        const kv = this.#kv;
+    #isListDue() {
+        const {next, problem} = this.#revisions;
+        if (this.#listed === null || (problem && problem.code !== 'revision_compacted')) {
+            return true;
+        }
+        // A key that does not exist may have been created and deleted in the meantime. Older pages do not change.
+        const mayHaveChanged = this.#pages.length === 0 && (!this.#kv || this.#kv.modRevision !== this.#listed.revision);
+        // A long history can have megabytes, so it does not follow every change.
+        return mayHaveChanged && (next === null || Date.now() >= this.#listed.at + REFRESH_MILLIS);
+    }
+
+    #draw() {
         const older = this.#older;
-        text(byId('key-note'), older ? `This is the value of revision ${older.revision}, not the current one.` : note);
-        byId('key-facts').hidden = !kv;
-        byId('edit').disabled = byId('delete').disabled = !kv || older !== null;
-        if (kv) {
-            const facts = {size: size(kv.value.length), version: count(kv.version), modified: kv.modRevision, created: kv.createRevision,
-                lease: kv.lease ?? 'none'};
+        // The history does not say at which revision the key was created.
+        const drawn = older ? {value: fromApi(older.value), version: older.version, modRevision: older.revision, lease: older.lease} : this.#kv;
+        text(byId('key-note'), older ? `This is the value of revision ${older.revision}, not the current one.` : this.#note);
+        byId('key-facts').hidden = !drawn;
+        byId('key-created').parentElement.hidden = byId('lease-time').hidden = older !== null;
+        byId('edit').disabled = byId('delete').disabled = !this.#kv || older !== null;
+        if (drawn) {
+            const facts = {size: size(drawn.value.length), version: count(drawn.version), modified: drawn.modRevision,
+                created: drawn.createRevision ?? '', lease: drawn.lease ?? 'none'};
             Object.entries(facts).forEach(([name, value]) => text(byId(`key-${name}`), value));
         }
-        this.#drawValue(older ? fromApi(older.value) : kv?.value ?? null);
-        byId('revisions').hidden = this.#changes.length === 0;
-        replaceKeepingFocus(byId('revision-rows'), this.#changes.map(change => this.#row(change, note)));
+        this.#drawValue(drawn?.value ?? null);
+        this.#drawRevisions();
+    }
+
+    #drawRevisions() {
+        const {changes = [], next = null, authors, problem} = this.#revisions;
+        const isPaged = next !== null || this.#pages.length > 0;
+        const range = `Revisions ${changes.at(0)?.revision} to ${changes.at(-1)?.revision}. ${next ? 'Older ones exist.' : 'These are the oldest.'}`;
+        text(byId('revisions-hint'), problem ? `The revisions cannot be listed: ${problem.detail}.` : isPaged && changes.length > 0 ? range : '');
+        byId('revision-pages').hidden = !isPaged && !problem;
+        byId('older-revisions').disabled = next === null || this.#listed === null;
+        byId('newer-revisions').disabled = this.#pages.length === 0;
+        byId('revisions').hidden = changes.length === 0;
+        replaceKeepingFocus(byId('revision-rows'), changes.map(change => this.#row(change, authors.get(change.revision))));
     }
 
     #drawValue(value) {
@@ -147,15 +205,14 @@ export class KeyPanel {
         byId('value').open = plain !== null || object === null;
     }
 
-    #row(change, note) {
+    #row(change, author) {
         const {revision, value, version} = change;
         const isCurrent = revision === this.#kv?.modRevision;
         const button = el('button', {type: 'button', class: 'link', disabled: value === undefined}, revision);
         button.addEventListener('click', () => {
             this.#older = isCurrent ? null : change;
-            this.#draw(note);
+            this.#draw();
         });
-        const author = this.#authors.get(revision);
         return el('tr', {'aria-current': (this.#older ? this.#older.revision === revision : isCurrent) ? 'true' : null},
             el('th', {scope: 'row'}, button),
             el('td', {class: 'words'}, value === undefined ? 'deleted' : isCurrent ? `version ${version}, current` : `version ${version}`),

@@ -17,8 +17,10 @@ const LABEL_WIDTH = 56;
 function parsed(node) {
     const bytes = node.liveBytes + node.oldBytes;
     const parts = node.children.map(parsed).filter(part => part.bytes > 0);
-    const rest = bytes - parts.reduce((sum, part) => sum + part.bytes, 0);
-    return {...node, prefix: fromApi(node.prefix), bytes, parts: rest > 0 && parts.length > 0 ? [...parts, {prefix: null, bytes: rest, parts: []}] : parts};
+    const rest = field => node[field] - parts.reduce((sum, part) => sum + part[field], 0);
+    const other = {prefix: null, bytes: rest('liveBytes') + rest('oldBytes'), keys: rest('keys'), liveBytes: rest('liveBytes'),
+        oldBytes: rest('oldBytes'), growthBytes: 0, parts: []};
+    return {...node, prefix: fromApi(node.prefix), bytes, parts: other.bytes > 0 && parts.length > 0 ? [...parts, other] : parts};
 }
 
 /** Divides a box among parts, in rows that keep them nearly square (a squarified treemap). Returns one box for each part. */
@@ -67,6 +69,7 @@ export class Space {
     async #refresh() {
         const load = prefix => Promise.all([call(`/v1/space?prefix=${toUrl(prefix)}&depth=2&limit=${PARTS_MAX}`), call('/v1/status')]);
         let [{body, problem}, status] = await load(this.#chosen ?? '');
+        const isPartial = body?.partial;
         // In a store for Kubernetes, the first level is only /registry/.
         const [first, second] = body ? parsed(body.root).parts : [];
         if (this.#chosen === null && first && isFolder(first.prefix) && (second?.bytes ?? 0) < first.bytes / 100) {
@@ -82,12 +85,13 @@ export class Space {
         const {keys, bytes, oldBytes} = this.#root;
         // The store also has leases, and the keys that have another prefix or that the user may not read.
         const share = store?.bytes > 0 ? ` (${rate(Math.min(100, 100 * bytes / store.bytes))} % of the store)` : '';
-        text(byId('space-hint'), `${plural(keys, 'key')} with ${size(bytes)}${share}, including ${size(oldBytes)} in old versions.`);
+        const scope = isPartial ? ' Only the keys that you may read are counted.' : '';
+        text(byId('space-hint'), `${plural(keys, 'key')} with ${size(bytes)}${share}, including ${size(oldBytes)} in old versions.${scope}`);
         text(byId('growth-title'), body.growthMillis ? `growth in ${duration(body.growthMillis)}` : 'growth');
         byId('space-parts').hidden = this.#root.parts.length === 0;
         this.#drawPath();
         this.#drawMap();
-        replaceKeepingFocus(byId('space-rows'), this.#root.parts.filter(part => part.prefix !== null).map((part, i) => this.#row(part, i)));
+        replaceKeepingFocus(byId('space-rows'), this.#root.parts.map((part, i) => this.#row(part, i)));
     }
 
     /** Zooms into a part. One that cannot be divided opens in the key browser. */
@@ -115,12 +119,14 @@ export class Space {
     }
 
     #row(part, i) {
-        const terms = describePrefix(part.prefix);
+        const isRest = part.prefix === null;
+        const terms = isRest ? null : describePrefix(part.prefix);
         const name = nameOf(part, this.#root);
-        return el('tr', {}, el('th', {scope: 'row'}, el('span', {class: `swatch t${i}`}), this.#button(part, name),
+        return el('tr', {}, el('th', {scope: 'row'}, el('span', {class: isRest ? 'swatch' : `swatch t${i}`}),
+            isRest ? el('a', {href: folderLink(this.#root.prefix)}, name) : this.#button(part, name),
             terms && `${terms}/` !== name ? el('small', {}, terms) : null),
         el('td', {}, count(part.keys)), el('td', {}, size(part.liveBytes)), el('td', {class: 'minor'}, part.oldBytes ? size(part.oldBytes) : '–'),
-        el('td', {}, growth(part.growthBytes)));
+        el('td', {}, isRest ? '' : growth(part.growthBytes)));
     }
 
     #drawMap() {

@@ -1,7 +1,7 @@
 // The tree of keys. It loads only the open folders, and loads them again every two seconds.
 
 import {call, Poller} from './api.js';
-import {folders, fromApi, fromText, isFolder, shown, toUrl} from './bytes.js';
+import {folders, fromApi, fromText, shown, toUrl} from './bytes.js';
 import {attribute, byId, el, reconcile, text} from './dom.js';
 import {capitalized, count} from './format.js';
 import {describePrefix} from './kubernetes.js';
@@ -10,44 +10,33 @@ import {keyLink} from './tabs.js';
 const REFRESH_MILLIS = 2000;
 const PAGE_ENTRIES = 100;
 
-/** Prefixes that the user may not list. Asking again and again would look like a faulty client. */
-const denied = new Set();
-
-/** Returns {entries, hasMore} or {problem}. */
+/** Returns {entries, hasMore, partial, problem}. After a problem, the entries are those of the earlier pages. */
 async function list(prefix, pages) {
-    if (denied.has(prefix)) {
-        return listReadable(prefix);
-    }
     const entries = [];
     let from = '';
+    let partial = false;
     for (let page = 0; page < pages && from !== null; page++) {
-        const {body, problem} = await call(`/v1/tree?prefix=${toUrl(prefix)}&limit=${PAGE_ENTRIES}&serializable${from}`);
-        if (problem?.code === 'permission_denied') {
-            denied.add(prefix);
-            return listReadable(prefix);
-        } else if (problem) {
-            return {problem};
+        const {body, problem} = await call(`/v1/tree?prefix=${toUrl(prefix)}&limit=${PAGE_ENTRIES}&serializable&readable${from}`);
+        if (problem) {
+            return {entries, problem};
         }
         entries.push(...body.entries.map(entry => ({...entry, path: fromApi(entry.path)})));
         from = body.next === null ? null : `&from=${toUrl(fromApi(body.next))}`;
+        partial = body.partial;
     }
-    return {entries, hasMore: from !== null};
+    return {entries, hasMore: from !== null, partial};
 }
 
-/** For a user who may read only some keys under the prefix. The space by prefix counts exactly those. */
-async function listReadable(prefix) {
-    const {body, problem} = await call(`/v1/space?prefix=${toUrl(prefix)}&depth=1&limit=${PAGE_ENTRIES}`);
-    if (!body) {
-        return {problem};
+/** What the user must know about a list; null if it is simply the content of its folder. */
+function noteOn({entries, partial, problem}, isTop) {
+    if (problem) {
+        return entries.length > 0 ? `The list is incomplete: ${problem.detail}.` : `${capitalized(problem.detail)}.`;
     }
-    const {root} = body;
-    if (root.keys === 1 && root.children.length === 0) {
-        return {entries: [{path: prefix, folder: false}], hasMore: false};
+    // The note at the top also applies to the folders below it.
+    if (partial && isTop) {
+        return entries.length === 0 ? 'No keys that you may read.' : 'Only the keys that you may read are listed and counted.';
     }
-    // Numbered keys, such as job-1 and job-2, arrive as one prefix without a separator.
-    const entries = root.children.filter(part => part.keys > 0)
-        .map(({prefix: path, keys}) => ({path: fromApi(path), keys, folder: keys > 1 || isFolder(fromApi(path))}));
-    return {entries: entries.sort((a, b) => a.path < b.path ? -1 : 1), hasMore: false};
+    return entries.length === 0 ? 'No keys.' : null;
 }
 
 export class Tree {
@@ -77,15 +66,19 @@ export class Tree {
     }
 
     async #load(parent, prefix) {
-        const {entries = [], hasMore, problem} = await list(prefix, this.#pages.get(prefix) ?? 1);
-        const note = problem ? `${capitalized(problem.detail)}.` : entries.length === 0 ? 'No keys.' : null;
-        const keys = [...entries.map(({path, folder}) => `${folder ? 'folder' : 'key'} ${toUrl(path)}`), ...note ? ['note'] : hasMore ? [`more ${toUrl(prefix)}`] : []];
+        const listing = await list(prefix, this.#pages.get(prefix) ?? 1);
+        const {entries, hasMore} = listing;
+        const note = noteOn(listing, parent === this.#top);
+        // The note comes first, because the end of a long list is out of sight.
+        const keys = entries.map(({path, folder}) => `${folder ? 'folder' : 'key'} ${toUrl(path)}`);
         const byKey = new Map(entries.map((entry, i) => [keys[i], entry]));
-        reconcile(parent, keys, key => byKey.has(key) ? this.#newEntry(byKey.get(key)) : note ? el('li', {class: 'hint'}) : this.#newMore(prefix));
+        reconcile(parent, [...note ? ['note'] : [], ...keys, ...hasMore ? [`more ${toUrl(prefix)}`] : []],
+            key => byKey.has(key) ? this.#newEntry(byKey.get(key)) : key === 'note' ? el('li', {class: 'hint'}) : this.#newMore(prefix));
         if (note) {
-            text(parent.lastElementChild, note);
+            text(parent.firstElementChild, note);
         }
-        await Promise.all(entries.map((entry, i) => this.#drawEntry(parent.children[i], entry, prefix)));
+        const items = [...parent.children].slice(note ? 1 : 0);
+        await Promise.all(entries.map((entry, i) => this.#drawEntry(items[i], entry, prefix)));
     }
 
     #newEntry({path, folder}) {
