@@ -314,7 +314,10 @@ public final class Cluster {
     }
 
     /// The authors of the recent changes of a key, from all members.
-    ///
+    public ChangeAuthors authors(Bytes key) throws RequestException {
+        return authors(key, null);
+    }
+
     /// @param before the previous page's `next` field, null for the newest changes
     public ChangeAuthors authors(Bytes key, @Nullable Long before) throws RequestException {
         RequestTarget target = new RequestTarget(Paths.AUTHORS).parameter("key", key);

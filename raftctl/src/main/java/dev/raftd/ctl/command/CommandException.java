@@ -25,7 +25,7 @@ final class CommandException extends Exception {
 
     /// The command has printed only a part of its result.
     static CommandException incomplete(String sentence, String next) {
-        return new CommandException(ExitCode.REFUSED, "incomplete", sentence, next);
+        return new CommandException(ExitCode.INCOMPLETE, "incomplete", sentence, next);
     }
 
     static CommandException of(InvalidTextException e) {

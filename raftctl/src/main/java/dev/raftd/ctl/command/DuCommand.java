@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "du", description = {"Shows the keys, bytes, old versions and growth of each prefix as a tree.",
-        "Slashes and colons separate the levels. Only keys that you may read count; if that is not the whole prefix, the exit status is 1."})
+        "Slashes and colons separate the levels. Only keys that you may read count; if that is not the whole prefix, the exit status is 8."})
 final class DuCommand implements Callable<Integer> {
     private static final int DEPTH_MAX = 8;
     private static final int LIMIT_MAX = 100;

@@ -14,7 +14,7 @@ final class HistoryPages {
     private static final String UPGRADE = "upgrade the member, or use -e to choose an upgraded one";
     /// How a member of 0.6.0 limits its only page, and what it adds to the key and the value of each change.
     private static final long PAGE_BYTES_MAX = 4 << 20;
-    private static final int CHANGE_OVERHEAD_BYTES = 88;
+    private static final long CHANGE_OVERHEAD_BYTES = 88;
 
     private final Invocation invocation;
     private final Cluster cluster;

@@ -433,7 +433,7 @@ class CommandsTest {
         member.on("GET /v1/log?from=100", entries(100, 104)).on("GET /v1/log?from=105&to=122", entries(105, 109))
                 .on("GET /v1/log?from=110&to=122", entries(115, 122));
         Run run = run("log", "--from", "100");
-        assertThat(run.status()).isEqualTo(1);
+        assertThat(run.status()).isEqualTo(8);
         assertThat(run.out()).hasLineCount(12);
         assertThat(run.err()).contains("the entries 110 to 122 are left out, because the log was truncated");
     }
@@ -470,7 +470,7 @@ class CommandsTest {
                 .on("GET /v1/kv?prefix=jobs%2F&count=true&serializable=true", new CountResponse(7, 10))
                 .refuse("GET /v1/kv", ErrorCode.PERMISSION_DENIED, null);
         assertThat(run("du", "jobs/").status()).isZero();
-        assertThat(run("du").status()).isEqualTo(1);
+        assertThat(run("du").status()).isEqualTo(8);
         assertThat(run("du").out()).contains("only keys that you may read");
     }
 

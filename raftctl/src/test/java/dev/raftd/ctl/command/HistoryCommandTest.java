@@ -110,7 +110,7 @@ class HistoryCommandTest {
     void aCutByRelease060IsReported(String option) {
         member.on("GET /v1/kv/old?revision=49", Samples.got(Bytes.utf8("older")));
         Run run = ofRelease060(put(50, 7, 1)).run("history", "old", option);
-        assertThat(run.status()).isEqualTo(1);
+        assertThat(run.status()).isEqualTo(8);
         assertThat(run.out()).contains("50").doesNotEndWith("]}\n");
         assertThat(run.err()).contains("incomplete", "the changes before revision 50 may be missing");
     }
@@ -118,14 +118,14 @@ class HistoryCommandTest {
     @Test
     void aPageOfRelease060WithoutRoomForADeletionMayLackAnEarlierLife() {
         member.refuse("GET /v1/kv/old", ErrorCode.KEY_NOT_FOUND, null);
-        assertThat(ofRelease060(put(50, 1, (4 << 20) - 100)).run("history", "old").status()).isEqualTo(1);
+        assertThat(ofRelease060(put(50, 1, (4 << 20) - 100)).run("history", "old").status()).isEqualTo(8);
     }
 
     @Test
     void aFullPageOfRelease060MayLackAnEarlierLife() {
         member.refuse("GET /v1/kv/old", ErrorCode.KEY_NOT_FOUND, null);
         KeyChange[] full = IntStream.rangeClosed(1, 1_000).mapToObj(i -> put(50 + i, i, 1)).toArray(KeyChange[]::new);
-        assertThat(ofRelease060(full).run("history", "old").status()).isEqualTo(1);
+        assertThat(ofRelease060(full).run("history", "old").status()).isEqualTo(8);
     }
 
     @Test
@@ -143,7 +143,7 @@ class HistoryCommandTest {
     void aLaterPageThatReachesRelease060IsReported() {
         member.on("GET /v1/history?key=old&oldest=true", new HistoryResponse(90, List.of(put(50, 1, 1)), "up.51.90"));
         Run run = ofRelease060().run("history", "old");
-        assertThat(run.status()).isEqualTo(1);
+        assertThat(run.status()).isEqualTo(8);
         assertThat(run.err()).contains("the changes after revision 50 are left out", "upgrade the member");
     }
 }

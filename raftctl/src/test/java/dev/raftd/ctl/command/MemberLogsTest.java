@@ -54,7 +54,7 @@ class MemberLogsTest {
         two.on("GET /v1/log?from=113&to=122", shorter).on("GET /v1/log?from=100&to=110", log(lagging, 100, 110, 2));
         assertThat(Ctl.at(one.url()).run("log", "--all").out()).containsSubsequence("| 100  101  102 ", "|[2]  [3]  [3] ", "|[2]   2    2 ",
                 "| ?    ?    ? ", "|      !    ! ", "\n\n", "| 113 ", "| ^ ", "member 3: connection refused");
-        assertThat(Ctl.at(one.url()).run("log", "--all").status()).isEqualTo(1);
+        assertThat(Ctl.at(one.url()).run("log", "--all").status()).isEqualTo(8);
         assertThat(Ctl.at(one.url()).run("log", "--all").err()).contains("the log of member 3 is left out");
         assertThat(Ctl.at(one.url()).run("log", "--all").out()).contains(" t~ being stored\ndiffers: ");
         assertThat(Ctl.at(one.url()).onScreen().run("log", "--all").out()).contains(" t~ being stored\n         t  stored on this member");
