@@ -94,8 +94,10 @@ public final class JourneyMerge {
         JourneyPart reference = leaderPart == null ? parts.getFirst() : leaderPart;
         String text = parts.stream().map(JourneyPart::text).filter(Objects::nonNull).findFirst().orElse(null);
         long total = timeline.last() - origin;
+        List<JourneyMember> members = members(origin);
+        List<JourneyStep> critical = criticalPath(members);
         return new Journey(reference.index(), reference.term(), reference.type(), text, leader, Math.floorDiv(origin, 1_000), total,
-                members(origin), criticalPath(origin), quorum(origin), missing, notes);
+                members, critical, quorum(origin), missing, notes);
     }
 
     /// Converts each member's times to the leader's clock if the offset between the two can be estimated.
@@ -149,6 +151,7 @@ public final class JourneyMerge {
             if (p.member() != leader) {
                 timeline.putInOrder(committed, timeline.find(p.member(), Stage.COMMITTED));
             }
+            orderStages(p.member(), Stage.SYNCED, Stage.APPLIED);
             orderStages(p.member(), Stage.COMMITTED, Stage.APPLIED, Stage.ANSWERED);
             orderStages(p.member(), Stage.APPLIED, Stage.REPORTED);
         }
@@ -205,73 +208,20 @@ public final class JourneyMerge {
 
     // the critical path
 
-    private List<JourneyStep> criticalPath(long origin) {
-        List<StagePoint> path = new ArrayList<>();
+    private List<JourneyStep> criticalPath(List<JourneyMember> members) {
         long receiver = receiver();
-        addRequest(receiver, path);
-        addReplication(path);
-        addResponse(receiver, path);
-        List<JourneyStep> steps = new ArrayList<>();
-        for (int i = 1; i < path.size(); i++) {
-            steps.add(step(path.get(i - 1), path.get(i), origin));
+        if (receiver != NO_MEMBER && members.stream().noneMatch(member -> member.id() == receiver)) {
+            notes.add("the critical path is unknown" + (leaderPart == null ? "" : " after the commit")
+                    + ", because the record of the member that received the request is missing");
         }
-        return steps;
+        return new StageCauses(leader, members).criticalPath(receiver);
     }
 
-    private static JourneyStep step(StagePoint from, StagePoint to, long origin) {
-        return new JourneyStep(new Journey.StepStart(from.member, from.stage.toString(), from.peer, from.nanos - origin),
-                new Journey.StepEnd(to.member, to.stage.toString(), to.peer, to.nanos - origin));
-    }
-
-    /// The member that received the request; the leader if that member is unknown or missing.
+    /// The member that received the request; the leader if no record names one.
     private long receiver() {
+        StagePoint forwarded = timeline.find(leader, Stage.PROPOSAL_RECEIVED);
         return parts.stream().mapToLong(JourneyPart::member)
                 .filter(m -> timeline.find(m, Stage.RECEIVED) != null || timeline.find(m, Stage.PROPOSED) != null).findFirst()
-                .orElse(leaderPart == null ? parts.getFirst().member() : leader);
-    }
-
-    private void addRequest(long receiver, List<StagePoint> path) {
-        add(path, timeline.find(receiver, Stage.RECEIVED));
-        add(path, timeline.find(receiver, Stage.PROPOSED));
-        if (receiver != leader) {
-            add(path, timeline.find(receiver, Stage.FORWARDED));
-        }
-        add(path, timeline.find(leader, Stage.PROPOSAL_RECEIVED));
-        add(path, timeline.find(leader, Stage.APPENDED));
-    }
-
-    /// The path through the member whose acknowledgement completed the quorum.
-    private void addReplication(List<StagePoint> path) {
-        StagePoint committed = timeline.find(leader, Stage.COMMITTED);
-        long completedBy = committed == null ? 0 : committed.peer;
-        if (completedBy == leader) {
-            add(path, timeline.find(leader, Stage.WRITE_BEGUN));
-            add(path, timeline.find(leader, Stage.SYNCED));
-        } else if (completedBy != 0) {
-            add(path, timeline.find(leader, Stage.SENT, completedBy));
-            add(path, timeline.find(completedBy, Stage.APPEND_RECEIVED));
-            add(path, timeline.find(completedBy, Stage.APPENDED));
-            add(path, timeline.find(completedBy, Stage.WRITE_BEGUN));
-            add(path, timeline.find(completedBy, Stage.SYNCED));
-            add(path, timeline.find(completedBy, Stage.ACK_SENT));
-            add(path, timeline.find(leader, Stage.ACK_RECEIVED, completedBy));
-        }
-        add(path, committed);
-    }
-
-    private void addResponse(long receiver, List<StagePoint> path) {
-        if (receiver != leader) {
-            add(path, timeline.find(receiver, Stage.COMMITTED));
-        }
-        add(path, timeline.find(receiver, Stage.APPLIED));
-        add(path, timeline.find(receiver, Stage.ANSWERED));
-    }
-
-    /// Skips a stage that is earlier than the previous one. This happens when the entry was sent or written again, because only the first
-    /// attempt is recorded.
-    private static void add(List<StagePoint> path, @Nullable StagePoint next) {
-        if (next != null && (path.isEmpty() || path.getLast().nanos <= next.nanos)) {
-            path.add(next);
-        }
+                .orElse(forwarded == null ? leader : forwarded.peer);
     }
 }

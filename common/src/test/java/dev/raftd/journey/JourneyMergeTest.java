@@ -64,9 +64,15 @@ class JourneyMergeTest {
     private static Member leader() {
         return new Member(1, 0).at(0, Stage.RECEIVED).at(10, Stage.PROPOSED).at(20, Stage.APPENDED).at(25, Stage.SENT, 2)
                 .at(27, Stage.SENT, 3)
-                .at(40, Stage.WRITE_BEGUN).at(900, Stage.SYNCED).at(500, Stage.ACK_RECEIVED, 2).at(800, Stage.ACK_RECEIVED, 3)
+                .at(40, Stage.WRITE_BEGUN).at(815, Stage.SYNCED).at(500, Stage.ACK_RECEIVED, 2).at(800, Stage.ACK_RECEIVED, 3)
                 .at(810, Stage.COMMITTED, 3).at(820, Stage.APPLIED).at(830, Stage.ANSWERED).exchanged(9, 2, 25, 500)
                 .exchanged(9, 3, 27, 800);
+    }
+
+    private static Member leaderWithFastDisk() {
+        Member leader = leader();
+        leader.stages.removeIf(s -> s.stage().equals("synced"));
+        return leader.at(300, Stage.SYNCED);
     }
 
     private static Member second(long skew) {
@@ -134,7 +140,7 @@ class JourneyMergeTest {
 
     @Test
     void theCriticalPathContainsTheAcknowledgementThatCompletedTheQuorum() {
-        Journey journey = JourneyMerge.of(List.of(leader().part(), second(0).part(), third(5_000_000).part()), List.of());
+        Journey journey = JourneyMerge.of(List.of(leaderWithFastDisk().part(), second(0).part(), third(5_000_000).part()), List.of());
         assertThat(path(journey)).containsExactly("1 received", "1 proposed", "1 appended", "1 sent", "3 append-received", "3 appended",
                 "3 write-begun", "3 synced", "3 ack-sent", "1 ack-received", "1 committed", "1 applied", "1 answered");
         assertThat(journey.critical().stream().mapToLong(JourneyStep::nanos).sum()).isEqualTo(830 * MICRO);
@@ -167,6 +173,56 @@ class JourneyMergeTest {
                 "2 applied", "2 answered");
         assertThat(journey.missing()).containsExactly(new JourneyMissing(3, "did not answer"));
         assertThat(nanos(journey, 2, Stage.RECEIVED)).isZero();
+    }
+
+    @Test
+    void theCriticalPathContainsTheSyncOfALeaderThatCommittedWithoutIt() {
+        Member leader = leader();
+        leader.stages.removeIf(s -> List.of("synced", "applied", "answered").contains(s.stage()));
+        leader.at(80_000, Stage.SYNCED).at(80_010, Stage.APPLIED).at(80_020, Stage.ANSWERED);
+        Journey journey = JourneyMerge.of(List.of(leader.part(), second(0).part(), third(0).part()), List.of());
+        assertThat(path(journey)).containsExactly("1 received", "1 proposed", "1 appended", "1 write-begun", "1 synced", "1 applied",
+                "1 answered");
+        JourneyStage applied = member(journey, 1).stages().stream().filter(s -> s.stage().equals("applied")).findFirst().orElseThrow();
+        assertThat(StageCauses.startNanos(journey, member(journey, 1), applied)).hasValue(80_000 * MICRO);
+    }
+
+    /// Commits a write of member 3 with member 2, and applies it after a slow sync.
+    private static Member slowLeaderOfAForwardedWrite() {
+        return new Member(1, 0).at(15, Stage.PROPOSAL_RECEIVED, 3).at(20, Stage.APPENDED).at(25, Stage.SENT, 2).at(27, Stage.SENT, 3)
+                .at(40, Stage.WRITE_BEGUN).at(500, Stage.ACK_RECEIVED, 2).at(510, Stage.COMMITTED, 2).at(90_000, Stage.SYNCED)
+                .at(90_010, Stage.APPLIED).exchanged(9, 2, 25, 500).exchanged(9, 3, 27, 80_110);
+    }
+
+    private static Member slowReceiver() {
+        return new Member(3, 0).at(-95, Stage.RECEIVED).at(-90, Stage.PROPOSED).at(-85, Stage.FORWARDED).at(127, Stage.APPEND_RECEIVED, 1)
+                .at(130, Stage.APPENDED).at(140, Stage.WRITE_BEGUN).at(80_000, Stage.SYNCED).at(80_010, Stage.ACK_SENT, 1)
+                .at(80_020, Stage.APPLIED).at(80_030, Stage.ANSWERED).exchanged(9, 1, 80_010, 127);
+    }
+
+    /// A follower does not record the commit if it arrives together with the entry.
+    @Test
+    void theCriticalPathContainsTheSyncOfTheFollowerThatAnswers() {
+        for (Member receiver : List.of(slowReceiver().at(610, Stage.COMMITTED), slowReceiver())) {
+            Journey journey = JourneyMerge.of(List.of(slowLeaderOfAForwardedWrite().part(), second(0).part(), receiver.part()), List.of());
+            assertThat(path(journey)).containsExactly("3 received", "3 proposed", "3 forwarded", "1 proposal-received", "1 appended",
+                    "1 sent", "3 append-received", "3 appended", "3 write-begun", "3 synced", "3 applied", "3 answered");
+        }
+    }
+
+    @Test
+    void theCriticalPathEndsAtTheCommitWithoutTheRecordOfTheMemberThatAnswered() {
+        Journey journey = JourneyMerge.of(List.of(slowLeaderOfAForwardedWrite().part(), second(0).part()), List.of());
+        assertThat(path(journey)).startsWith("1 proposal-received").endsWith("1 ack-received", "1 committed");
+        assertThat(journey.notes()).singleElement().asString().startsWith("the critical path is unknown after the commit");
+    }
+
+    @Test
+    void theCriticalPathBridgesTheStagesOfAMissingMember() {
+        assertThat(path(JourneyMerge.of(List.of(leaderWithFastDisk().part()), List.of()))).containsExactly("1 received", "1 proposed",
+                "1 appended", "1 sent", "1 ack-received", "1 committed", "1 applied", "1 answered");
+        assertThat(path(JourneyMerge.of(List.of(slowReceiver().part()), List.of()))).startsWith("3 received", "3 proposed", "3 forwarded",
+                "3 append-received");
     }
 
     @Test
@@ -284,8 +340,10 @@ class JourneyMergeTest {
         assertThat(journey.leader()).isEqualTo(1);
         assertThat(journey.quorum()).isNull();
         assertThat(journey.members()).extracting(JourneyMember::id).containsExactly(2L, 3L);
-        assertThat(path(journey)).startsWith("2 committed");
-        assertThat(journey.notes()).singleElement().asString().startsWith("the record of member 1, which replicated it, is missing");
+        assertThat(journey.critical()).as("the client did not wait for these members").isEmpty();
+        assertThat(journey.notes()).satisfiesExactly(
+                note -> assertThat(note).startsWith("the record of member 1, which replicated it, is missing"),
+                note -> assertThat(note).startsWith("the critical path is unknown, because"));
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.raftd.api.JourneyPart.JourneyStage;
 import dev.raftd.ctl.output.Glyphs;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.view.MermaidSequence.Arrow;
+import dev.raftd.journey.StageCauses;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -58,7 +59,7 @@ public final class JourneyDiagram {
     }
 
     private void message(JourneyMember member, JourneyStage stage, String type) {
-        long sentNanos = StageWait.startNanos(journey, member, stage);
+        long sentNanos = StageCauses.startNanos(journey, member, stage).orElse(-1);
         String transitTime = sentNanos < 0 ? "" : ", " + Glyphs.BLOCKS.nanos(stage.nanos() - sentNanos) + " in transit";
         if (isShown(stage.peer())) {
             line(stage, () -> diagram.message(stage.peer(), Arrow.ARRIVED, member.id(), type + " at " + at(stage) + transitTime));

@@ -12,6 +12,7 @@ import dev.raftd.ctl.output.Glyphs;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.Style;
+import dev.raftd.journey.StageCauses;
 import java.util.Comparator;
 
 /// Draws a journey (the times at which an entry passed each stage on each member) as bars on a common time axis.
@@ -109,7 +110,7 @@ public final class JourneyView {
 
     private void row(JourneyMember member, JourneyStage stage) {
         boolean critical = isCritical(member, stage);
-        long startNanos = StageWait.startNanos(journey, member, stage);
+        long startNanos = StageCauses.startNanos(journey, member, stage).orElse(-1);
         String name = stage.stage()
                 + (stage.peer() == 0 || stage.stage().equals("committed") ? "" : " " + out.named(MemberIds.text(stage.peer())));
         String took = startNanos < 0 ? "" : "+" + glyphs.nanos(stage.nanos() - startNanos);
