@@ -266,6 +266,76 @@ final class KubernetesObjectsIT {
         }
     }
 
+    @Test
+    void theControllersKeepARestoredTokenSecretAndRerunNoFinishedJob() throws Exception {
+        String template = "template: {spec: {restartPolicy: Never, containers: [{name: main, image: none}]}}";
+        try (KubernetesStore store = new KubernetesStore(dir); BackgroundProcess controllers = store.startControllers()) {
+            store.api.create("/api/v1/namespaces", "default");
+            store.api.create("/api/v1/namespaces/default/serviceaccounts", "default");
+            store.pipeToKubectl("""
+                    ---
+                    {apiVersion: v1, kind: ServiceAccount, metadata: {name: ci}}
+                    ---
+                    {apiVersion: v1, kind: Secret, type: kubernetes.io/service-account-token,
+                     metadata: {name: ci, annotations: {kubernetes.io/service-account.name: ci}}}
+                    ---
+                    {apiVersion: batch/v1, kind: Job, metadata: {name: migrate}, spec: {%1$s}}
+                    ---
+                    {apiVersion: batch/v1, kind: Job, metadata: {name: later}, spec: {suspend: true, %1$s}}
+                    """.formatted(template), "apply", "--filename=-");
+            RealCluster.await("the Pod", () -> !store.kubectl("get", "pods", "--output=name").isEmpty(), controllers::err);
+            // there is no kubelet
+            store.kubectl("patch", store.kubectl("get", "pods", "--output=name").strip(), "--subresource=status",
+                    "--patch={\"status\":{\"phase\":\"Succeeded\"}}");
+            store.kubectl("wait", "job/migrate", "--for=condition=Complete", "--timeout=3m");
+            String oldToken = awaitToken(store);
+            String revision = Long.toString(store.revision());
+            store.kubectl("delete", "secret/ci", "serviceaccount/ci", "job/migrate", "job/later");
+
+            StringBuilder messages = new StringBuilder();
+            for (String resource : List.of("serviceaccounts", "secrets", "jobs", "pods")) {
+                Dist.Result list = Dist.run("", store.raftctlCommand("get", "--prefix", "/registry/" + resource + "/", "--at", revision,
+                        "--decode", "json", "--for-apply"));
+                assertThat(list.status()).as(list.err()).isZero();
+                assertThat(objects(list.out()).isEmpty()).as(resource).isEqualTo(resource.equals("pods"));
+                messages.append(list.err());
+                if (!resource.equals("pods")) {
+                    store.pipeToKubectl(list.out(), "apply", "--filename=-");
+                }
+            }
+            assertThat(awaitToken(store)).isNotEqualTo(oldToken);
+            assertThat(store.kubectl("get", "jobs", "--output=name")).isEqualTo("job.batch/later\n");
+            assertThat(messages).contains("migrate\" is a Job that has finished, so it is left out", "is a Pod that has finished, so");
+
+            Dist.Result named = Dist.run("",
+                    store.raftctlCommand("get", "/registry/jobs/default/migrate", "--at", revision, "--decode", "json", "--for-apply"));
+            assertThat(named.err()).contains("applying it runs it again");
+            assertThat(store.pipeToKubectl(named.out(), "apply", "--filename=-")).contains(" created");
+        }
+    }
+
+    /// Fails if the controller deletes the Secret.
+    private static String awaitToken(KubernetesStore store) throws IOException, InterruptedException {
+        store.kubectl("wait", "secret/ci", "--for=jsonpath={.data.token}", "--timeout=3m");
+        return store.kubectl("get", "secret/ci", "--output=jsonpath={.data.token}");
+    }
+
+    @Test
+    void onlyReplaceRemovesTheFieldsThatWereAddedToAnObject() throws Exception {
+        try (KubernetesStore store = new KubernetesStore(dir)) {
+            KubernetesFixtures _ = new KubernetesFixtures(store);
+            String[] read = {"get", "--namespace=shop", "deployment/web", "--output=json"};
+            List<JsonNode> before = objects(store.kubectl(read));
+            String yaml = store.raftctl("get", DEPLOYMENT, "--decode", "yaml", "--for-apply");
+            change(store, "set", "env", "deployment/web", "ADDED=1");
+
+            store.pipeToKubectl(yaml, "apply", "--filename=-");
+            assertThat(store.kubectl(read)).contains("ADDED");
+            store.pipeToKubectl(yaml, "replace", "--filename=-");
+            ObjectDifference.assertOnly(List.of(), content(objects(store.kubectl(read))), content(before));
+        }
+    }
+
     /// Reduces the objects to what a restore must preserve.
     private static Map<String, JsonNode> content(List<JsonNode> objects) {
         Map<String, JsonNode> content = byName(objects);

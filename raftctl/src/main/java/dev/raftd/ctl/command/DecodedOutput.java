@@ -26,7 +26,7 @@ final class DecodedOutput {
 
     /// @return the exit status
     int one(KeyValue kv) {
-        decode(kv, printer::print);
+        decode(kv, false);
         return exitCode;
     }
 
@@ -34,12 +34,13 @@ final class DecodedOutput {
     ///
     /// @return the exit status
     int list(KeyReader keys, long limit) throws RequestException {
-        keys.forEach(limit, kv -> decode(kv, printer::printItem));
+        keys.forEach(limit, kv -> decode(kv, true));
         printer.endList();
         return exitCode;
     }
 
-    private void decode(KeyValue kv, Consumer<JsonNode> print) {
+    private void decode(KeyValue kv, boolean isInList) {
+        Consumer<JsonNode> print = isInList ? printer::printItem : printer::print;
         String subject = "the value of " + Printable.quoted(kv.key()) + " ";
         try {
             if (!isForApply) {
@@ -47,6 +48,12 @@ final class DecodedOutput {
                 return;
             }
             ApplyForm form = ApplyForm.of(kv.value());
+            if (form.isFinished()) {
+                reportFinished(subject + "is a " + form.object().path("kind").asText() + " that has finished", isInList);
+                if (isInList) {
+                    return;
+                }
+            }
             print.accept(form.object());
             // with JSON output, programs expect only JSON errors on standard error
             if (!invocation.isJson()) {
@@ -56,6 +63,17 @@ final class DecodedOutput {
             exitCode = ExitCode.DAMAGED;
             FailureMapper.print(Problem.of(0, "undecodable", subject + e.reason(), null, e.next()), invocation.isJson(),
                     invocation.session().err());
+        }
+    }
+
+    /// The exit status stays 0, because --for-apply asks for what can be applied without harm.
+    private void reportFinished(String fact, boolean isLeftOut) {
+        String detail = fact + (isLeftOut ? ", so it is left out" : "");
+        String next = isLeftOut ? "to run it again, get its key without --prefix" : "applying it runs it again";
+        if (invocation.isJson()) {
+            invocation.session().err().json(Problem.of(0, "finished", detail, null, next));
+        } else {
+            invocation.session().err().message(Printable.line("warning: " + detail + "; " + next));
         }
     }
 }

@@ -13,8 +13,14 @@ import java.util.stream.Stream;
 
 /// An object without its status and without what the cluster has assigned, so that `kubectl apply` can create it again.
 ///
-/// @param warnings what may still go wrong; each completes a sentence that begins with the object
-public record ApplyForm(ObjectNode object, List<String> warnings) {
+/// @param warnings   what may still go wrong; each completes a sentence that begins with the object
+/// @param isFinished whether it is a Job or a Pod that has run to its end; without its status, Kubernetes would run it again
+public record ApplyForm(ObjectNode object, List<String> warnings, boolean isFinished) {
+    private static final String TOKEN_TYPE = "kubernetes.io/service-account-token";
+    private static final String ACCOUNT_ANNOTATION = "kubernetes.io/service-account.";
+    /// The last two are set as soon as the result is decided, while the Job's Pods terminate.
+    private static final List<String> FINAL_JOB_CONDITIONS = List.of("Complete", "Failed", "SuccessCriteriaMet", "FailureTarget");
+    private static final List<String> FINAL_POD_PHASES = List.of("Succeeded", "Failed");
     private static final List<String> ASSIGNED_METADATA = List.of("uid", "resourceVersion", "generation", "selfLink", "managedFields",
             "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds");
     private static final List<String> ASSIGNED_ANNOTATIONS = List.of("kubectl.kubernetes.io/last-applied-configuration",
@@ -35,7 +41,10 @@ public record ApplyForm(ObjectNode object, List<String> warnings) {
         }
         ObjectNode metadata = child(object, "metadata");
         ObjectNode spec = child(object, "spec");
+        List<String> warnings = new ArrayList<>();
+        boolean isFinished = isFinished(object);
         switch (StoredValue.groupKind(object)) {
+            case "Secret" -> removeAccountToken(object, warnings);
             case "Service" -> releaseAddresses(object, spec);
             case "Pod" -> {
                 removeIfAssigned(object, spec, SPEC, "nodeName");
@@ -57,7 +66,6 @@ public record ApplyForm(ObjectNode object, List<String> warnings) {
             finalizers.removeIf(finalizer -> DELETION_FINALIZERS.contains(finalizer.asText()));
         }
         metadata.removeIf(field -> field.isContainerNode() && field.isEmpty());
-        List<String> warnings = new ArrayList<>();
         if (trees.hasUnknownFields()) {
             warnings.add("has fields that this raftctl does not know; replace their numbers with names, or remove them");
         }
@@ -77,7 +85,29 @@ public record ApplyForm(ObjectNode object, List<String> warnings) {
         } else if (BUILT_IN_PRERELEASE.matcher(apiVersion).matches()) {
             warnings.add("is stored as " + apiVersion + "; if 'kubectl api-versions' lacks that, convert it to a version in that list");
         }
-        return new ApplyForm(object, warnings);
+        return new ApplyForm(object, warnings, isFinished);
+    }
+
+    private static boolean isFinished(ObjectNode object) {
+        JsonNode status = object.path("status");
+        return switch (StoredValue.groupKind(object)) {
+            case "Pod" -> FINAL_POD_PHASES.contains(status.path("phase").asText());
+            case "Job.batch" -> status.path("conditions").valueStream().anyMatch(
+                    condition -> FINAL_JOB_CONDITIONS.contains(condition.path("type").asText())
+                            && condition.path("status").asText().equals("True"));
+            default -> false;
+        };
+    }
+
+    /// Kubernetes deletes a token Secret that has the uid of another account, and the token contains that uid, too. It fills in both.
+    private static void removeAccountToken(ObjectNode secret, List<String> warnings) {
+        if (secret.path("type").asText().equals(TOKEN_TYPE)) {
+            ObjectNode annotations = child(secret.path("metadata"), "annotations");
+            annotations.remove(ACCOUNT_ANNOTATION + "uid");
+            child(secret, "data").remove("token");
+            warnings.add("gets a new token, which its clients may need; create ServiceAccount "
+                    + annotations.path(ACCOUNT_ANNOTATION + "name").asText() + " first, or Kubernetes deletes the Secret again");
+        }
     }
 
     /// An object that is not attached to the parent, if that has none under the name.

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.raftd.api.Bytes;
 import dev.raftd.ctl.view.KubernetesValues;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ApplyFormTest {
@@ -113,5 +114,34 @@ class ApplyFormTest {
     @Test
     void refusesOtherJson() {
         assertThatThrownBy(() -> ApplyForm.of(Bytes.utf8("{}"))).hasMessage("is not a Kubernetes object");
+    }
+
+    private static ApplyForm object(String fields) throws UndecodableException {
+        return ApplyForm.of(Bytes.utf8(json("{" + fields + "}").toString()));
+    }
+
+    @Test
+    void onlyATokenSecretLosesItsTokenAndTheUidOfItsAccount() throws Exception {
+        String secret = """
+                'apiVersion': 'v1', 'kind': 'Secret', 'data': {'namespace': 'c2hvcA==', 'token': 'b2xk'}, 'metadata': {'annotations':
+                {'kubernetes.io/service-account.name': 'ci', 'kubernetes.io/service-account.uid': '1111'}}, 'type':""";
+        ApplyForm token = object(secret + "'kubernetes.io/service-account-token'");
+        assertThat(token.object().toString()).contains("service-account.name", "c2hvcA==").doesNotContain("1111", "b2xk");
+        assertThat(token.warnings()).singleElement().asString().contains("create ServiceAccount ci first");
+        assertThat(object(secret + "'Opaque'").object().toString()).contains("1111", "b2xk");
+    }
+
+    @Test
+    void recognizesJobsAndPodsThatHaveFinished() throws Exception {
+        String job = "'apiVersion': 'batch/v1', 'kind': 'Job', 'metadata': {}, 'status': {'conditions': [{'type': 'TYPE', 'status': 'IS'}]}";
+        for (String type : List.of("Complete", "Failed", "SuccessCriteriaMet", "FailureTarget", "Suspended")) {
+            assertThat(object(job.replace("TYPE", type).replace("IS", "True")).isFinished()).as(type).isEqualTo(!type.equals("Suspended"));
+            assertThat(object(job.replace("TYPE", type).replace("IS", "False")).isFinished()).as(type).isFalse();
+        }
+        for (String phase : List.of("Succeeded", "Failed", "Running", "Pending")) {
+            String rest = "'metadata': {}, 'status': {'phase': '" + phase + "'}";
+            assertThat(object("'apiVersion': 'v1', 'kind': 'Pod', " + rest).isFinished()).as(phase).isEqualTo(phase.endsWith("ed"));
+            assertThat(object("'apiVersion': 'v1', 'kind': 'PersistentVolume', " + rest).isFinished()).as(phase).isFalse();
+        }
     }
 }
