@@ -66,6 +66,10 @@ public final class Recording {
             last = file.lastSeq();
             all.write(file.bytes, file.content.from, file.content.to - file.content.from);
         }
+        // a cut in an earlier file leaves a gap in the sequence numbers
+        if (ordered.getLast().isComplete) {
+            all.writeBytes(RecordingFormat.trailer(ordered.stream().mapToLong(Recording::eventCount).sum()));
+        }
         return ordered.size() == 1 ? first : parse(all.toByteArray());
     }
 
@@ -110,6 +114,11 @@ public final class Recording {
     /// Whether the file has its end frame, which shows that it was not truncated.
     public boolean isComplete() {
         return isComplete;
+    }
+
+    /// Whether events between the first and the last one are missing.
+    public boolean hasGap() {
+        return lastSeq() - firstSeq() + 1 != eventCount();
     }
 
     public long eventCount() {

@@ -63,7 +63,7 @@ public final class RecordingFormat {
     }
 
     /// The end frame of a completely saved file.
-    static byte[] trailer(long events) {
+    public static byte[] trailer(long events) {
         ByteWriter out = new ByteWriter(10);
         out.number(events);
         return frame(END, out.toBytes());

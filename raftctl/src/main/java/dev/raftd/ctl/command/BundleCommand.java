@@ -6,6 +6,7 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.ClusterToken;
 import dev.raftd.api.ApiJson;
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.IncidentsResponse;
 import dev.raftd.api.Journey;
@@ -43,6 +44,7 @@ import picocli.CommandLine;
         "Saves diagnostic data from all members to a zip file, for example for a bug report.",
         "The file contains the data for 'why', 'status', 'journey' and 'replay', the last day's incidents, and each member's metrics, "
                 + "log and configuration. It contains key prefixes only with --with-prefixes, and values only with --with-values.",
+        "If a member or one of its files is missing, saves the rest, lists what is missing, and exits with status 8.",
         "'-o FILE' also works, unless FILE is 'table' or 'json'."})
 final class BundleCommand implements Callable<Integer>, Configured {
     static final String EVIDENCE = "evidence.json";
@@ -104,6 +106,8 @@ final class BundleCommand implements Callable<Integer>, Configured {
         ClusterSurvey members = new ClusterSurvey(cluster, 0);
         ClusterEvidence survey = members.collect();
         List<IncidentsResponse> incidents = IncidentSurvey.collect(cluster, survey, Instant.now().minus(INCIDENTS_PERIOD).toEpochMilli());
+        survey.evidence().stream().map(Evidence::id).filter(id -> incidents.stream().noneMatch(member -> member.id() == id))
+                .forEach(id -> skipped.add(INCIDENTS + ": " + MemberIds.member(id) + " did not send its incidents"));
         DataOutputStream written;
         try (DataOutputStream out = new DataOutputStream(create(target));
                 ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(out))) {
@@ -132,9 +136,10 @@ final class BundleCommand implements Callable<Integer>, Configured {
                 .forEach(member -> skipped.add(member.url() + ": " + member.detail()));
         List<Long> missing = survey.silent().stream().map(ClusterEvidence.SilentMember::id)
                 .filter(id -> survey.evidence().stream().noneMatch(evidence -> evidence.id() == id)).toList();
-        return invocation.showSaved(target,
+        invocation.showSaved(target,
                 new SavedBundle(target.toString(), survey.evidence().size(), missing, List.copyOf(skipped), written.size()),
                 SavedBundle::print);
+        return missing.isEmpty() && skipped.isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
     }
 
     private OutputStream create(Path target) throws CommandException, IOException {
@@ -157,18 +162,20 @@ final class BundleCommand implements Callable<Integer>, Configured {
         add(zip, directory + "metrics.txt", member, each -> each.metrics().getBytes(StandardCharsets.UTF_8));
         // release 0.6.0 does not hide the token itself
         add(zip, directory + "log.txt", member, each -> ClusterToken.hiddenIn(each.processLog()).getBytes(StandardCharsets.UTF_8));
-        add(zip, directory + RECORDING, member, withValues ? Cluster::recordingBytes : BundleCommand::redactedRecording);
+        add(zip, directory + RECORDING, member, this::recording);
     }
 
-    private static byte[] redactedRecording(Cluster member) throws RequestException, RecordingException {
-        return Recording.parse(member.recordingBytes()).redacted();
+    private byte[] recording(Cluster member) throws RequestException, RecordingException {
+        byte[] bytes = member.recordingBytes();
+        Recording recording = RecordingFiles.requireEnd(Recording.parse(bytes));
+        return withValues ? bytes : recording.redacted();
     }
 
     private void add(ZipOutputStream zip, String name, Cluster member, MemberFile file) throws IOException {
         try {
             add(zip, name, file.fetch(member));
         } catch (RequestException e) {
-            skipped.add(name + ": " + e.problem().detail());
+            skip(name, e);
         } catch (RecordingException e) {
             skipped.add(name + ": " + e.getMessage());
         }
@@ -179,7 +186,14 @@ final class BundleCommand implements Callable<Integer>, Configured {
             Journey journey = cluster.journey(null, null);
             add(zip, JOURNEY, json(withValues ? journey : journey.withoutText()));
         } catch (RequestException e) {
-            // there was no write, or no member has recorded one
+            skip(JOURNEY, e);
+        }
+    }
+
+    /// Nothing is missing if the member has nothing of that kind.
+    private void skip(String name, RequestException e) {
+        if (!e.is(ErrorCode.RECORDING_OFF) && !e.is(ErrorCode.JOURNEY_NOT_RECORDED)) {
+            skipped.add(name + ": " + e.problem().detail());
         }
     }
 

@@ -19,13 +19,15 @@ import dev.raftd.recording.RecordingException;
 import dev.raftd.why.ClusterEvidence;
 import dev.raftd.why.Why.WhyQuestion;
 import dev.raftd.why.Why;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
@@ -65,8 +67,11 @@ final class BundleOpenCommand implements Callable<Integer> {
             case why -> invocation.show(Why.diagnose(read(BundleCommand.EVIDENCE, ClusterEvidence.class), new WhyQuestion.Newest()),
                     WhyView::printHealth);
             case status -> invocation.show(ClusterStatus.of(read(BundleCommand.EVIDENCE, ClusterEvidence.class)), StatusView::print);
-            case incidents -> invocation.show(new IncidentReport(0, List.of(read(BundleCommand.INCIDENTS, IncidentsResponse[].class)),
-                    List.of()), IncidentsView::print);
+            case incidents -> {
+                List<IncidentsResponse> members = List.of(read(BundleCommand.INCIDENTS, IncidentsResponse[].class));
+                List<Long> silent = IncidentSurvey.silentMembers(read(BundleCommand.EVIDENCE, ClusterEvidence.class), members);
+                yield invocation.show(new IncidentReport(0, members, silent), IncidentsView::print);
+            }
             case journey -> {
                 JourneyCommand.show(invocation, read(BundleCommand.JOURNEY, Journey.class));
                 yield ExitCode.OK;
@@ -82,9 +87,7 @@ final class BundleOpenCommand implements Callable<Integer> {
         try (ZipFile zip = new ZipFile(file.toFile())) {
             for (ZipEntry entry : Collections.list(zip.entries())) {
                 if (entry.getName().endsWith("/" + BundleCommand.RECORDING)) {
-                    try (InputStream in = zip.getInputStream(entry)) {
-                        recordings.add(Recording.parse(in.readAllBytes()));
-                    }
+                    recordings.add(Recording.parse(contents(zip, entry)));
                 }
             }
         } catch (RecordingException e) {
@@ -99,6 +102,19 @@ final class BundleOpenCommand implements Callable<Integer> {
                     "turn on recording (remove --record-events 0), then save a new bundle");
         }
         return recordings;
+    }
+
+    /// [ZipFile] does not verify checksums.
+    private static byte[] contents(ZipFile zip, ZipEntry entry) throws IOException {
+        try (CheckedInputStream in = new CheckedInputStream(zip.getInputStream(entry), new CRC32())) {
+            byte[] bytes = in.readAllBytes();
+            if (in.getChecksum().getValue() != entry.getCrc()) {
+                throw new ZipException(entry.getName() + " has a wrong checksum");
+            }
+            return bytes;
+        } catch (EOFException e) {
+            throw new ZipException(entry.getName() + " is cut off");
+        }
     }
 
     private CommandException damaged(IOException e) {
@@ -117,9 +133,7 @@ final class BundleOpenCommand implements Callable<Integer> {
                     default -> "use a file written by 'raftctl bundle'";
                 });
             }
-            try (InputStream in = zip.getInputStream(entry)) {
-                return json.readValue(in, type);
-            }
+            return json.readValue(contents(zip, entry), type);
         } catch (ZipException | JsonProcessingException e) {
             throw damaged(e);
         } catch (IOException e) {

@@ -29,7 +29,7 @@ final class IncidentSurvey {
         return invocation.showNamed(new IncidentReport(sinceMillis, members, silentMembers(survey, members)), IncidentsView::print);
     }
 
-    private static List<Long> silentMembers(ClusterEvidence survey, List<IncidentsResponse> members) {
+    static List<Long> silentMembers(ClusterEvidence survey, List<IncidentsResponse> members) {
         Set<Long> silent = new TreeSet<>(Long::compareUnsigned);
         survey.evidence().forEach(evidence -> evidence.members().forEach(member -> silent.add(member.id())));
         members.forEach(member -> silent.remove(member.id()));

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.api.Problem;
 import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.api.ReadyResponse;
 import dev.raftd.ctl.client.Cluster;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Option;
 @Command(name = "ready", description = {"Shows the latest Readys from the connected member's Raft core, in etcd's text format.",
         "A Ready is a batch of work that the core produces: entries to store, messages to send and entries to apply.",
         "With --follow, also shows each new one until Ctrl-C; with -o json, one object per line.",
+        "If the member has dropped Readys that were asked for, reports that and exits with status 8.",
         "An idle cluster produces about ten heartbeats per second; --no-heartbeats hides them."})
 final class ReadyCommand implements Callable<Integer> {
     private static final int DEFAULT_LAST = 10;
@@ -24,6 +26,7 @@ final class ReadyCommand implements Callable<Integer> {
     private static final int READYS_MAX = 1000;
 
     private final Invocation invocation;
+    private int status;
 
     @Option(names = "--last", paramLabel = "N", description = "Number of past Readys to show (default: 10, or none with --follow).")
     private @Nullable Integer last;
@@ -44,12 +47,14 @@ final class ReadyCommand implements Callable<Integer> {
         if (last != null && last < min) {
             throw CommandException.usage("usage", "--last must be " + min + " or more", "see 'raftctl ready --help'");
         }
+        status = ExitCode.OK;
         Cluster cluster = invocation.member();
         if (follow) {
             return follow(cluster);
         }
-        return invocation.show(fetchLast(cluster, last == null ? DEFAULT_LAST : last),
+        invocation.show(fetchLast(cluster, last == null ? DEFAULT_LAST : last),
                 (answer, out) -> answer.readys().forEach(trace -> print(trace, out)));
+        return status;
     }
 
     private void print(ReadyTrace trace, LineOutput out) {
@@ -57,12 +62,19 @@ final class ReadyCommand implements Callable<Integer> {
     }
 
     private ReadyResponse fetchLast(Cluster cluster, int count) throws RequestException {
-        if (!noHeartbeats) {
-            return cluster.readys(count);
-        }
         // Requests as many as possible, because there may be any number of heartbeats between the others.
-        List<ReadyTrace> others = cluster.readys(READYS_MAX).readys().stream().filter(this::isShown).toList();
-        return new ReadyResponse(others.subList(Math.max(0, others.size() - count), others.size()));
+        List<ReadyTrace> kept = cluster.readys(noHeartbeats ? READYS_MAX : count).readys();
+        List<ReadyTrace> shown = kept.stream().filter(this::isShown).toList();
+        if (last != null && shown.size() < count && !kept.isEmpty() && kept.getFirst().seq() > 1) {
+            reportMissing("only " + shown.size() + " of " + count + " Readys are available, because the member no longer has those before #"
+                    + kept.getFirst().seq(), "use 'raftctl record save' and 'raftctl replay' for older ones");
+        }
+        return new ReadyResponse(shown.subList(Math.max(0, shown.size() - count), shown.size()));
+    }
+
+    private void reportMissing(String sentence, String next) {
+        status = ExitCode.INCOMPLETE;
+        FailureMapper.print(Problem.of(0, "incomplete", sentence, null, next), invocation.isJson(), invocation.session().err());
     }
 
     private boolean isShown(ReadyTrace trace) {
@@ -73,13 +85,19 @@ final class ReadyCommand implements Callable<Integer> {
     private int follow(Cluster cluster) throws RequestException {
         try (JsonLines<ReadyTrace> stream = cluster.followReadys(); Registration _ = invocation.session().interrupts().on(stream::cancel)) {
             long lastSeq = last == null || last == 0 ? 0 : show(fetchLast(cluster, last));
+            long streamedSeq = 0;
             for (ReadyTrace trace = stream.next(); trace != null && !invocation.out().isBroken(); trace = stream.next()) {
+                if (streamedSeq != 0 && trace.seq() > streamedSeq + 1) {
+                    reportMissing("the member dropped the Readys #" + (streamedSeq + 1) + " to #" + (trace.seq() - 1)
+                            + ", because they were not read in time", "write the output to a file, or start the member with --record");
+                }
+                streamedSeq = trace.seq();
                 if (trace.seq() > lastSeq && isShown(trace)) {
                     invocation.show(trace, this::print);
                 }
             }
         }
-        return ExitCode.OK;
+        return status;
     }
 
     private long show(ReadyResponse answer) {

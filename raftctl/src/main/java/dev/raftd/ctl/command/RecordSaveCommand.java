@@ -7,6 +7,7 @@ import dev.raftd.recording.RecordingException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,20 +32,27 @@ final class RecordSaveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        if (FileArgument.isOutput(file)) {
-            return invocation.showSaved(file, writeTo(FileArgument.binaryOutput(invocation.session())), RecordingView::print);
-        }
-        RecordingView.RecordingSummary saved = new FileDownload(invocation, file, force).save((cluster, _) -> cluster.recording(),
-                (temporary, name) -> RecordingView.of(RecordingFiles.read(temporary, name), name));
-        return invocation.show(saved, RecordingView::print);
+        Recording recording = FileArgument.isOutput(file)
+                ? writeTo(FileArgument.binaryOutput(invocation.session()))
+                : new FileDownload(invocation, file, force).save((cluster, _) -> cluster.recording(), RecordSaveCommand::verify);
+        invocation.showSaved(file, RecordingView.of(recording, file), RecordingView::print);
+        return RecordingFiles.reportMissingEvents(List.of(recording), invocation);
     }
 
-    private RecordingView.RecordingSummary writeTo(OutputStream out) throws CommandException, RequestException {
+    private static Recording verify(Path temporary, Path name) throws CommandException {
+        try {
+            return RecordingFiles.requireEnd(RecordingFiles.read(temporary, name));
+        } catch (RecordingException e) {
+            throw RecordingFiles.damaged(name.toString(), e);
+        }
+    }
+
+    private Recording writeTo(OutputStream out) throws CommandException, RequestException {
         byte[] bytes = invocation.member().recordingBytes();
         try {
-            Recording recording = Recording.parse(bytes);
+            Recording recording = RecordingFiles.requireEnd(Recording.parse(bytes));
             out.write(bytes);
-            return RecordingView.of(recording, file);
+            return recording;
         } catch (RecordingException e) {
             throw RecordingFiles.damaged("the recording", e);
         } catch (IOException e) {

@@ -1,5 +1,7 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.MemberIds;
+import dev.raftd.api.Problem;
 import dev.raftd.recording.Recording;
 import dev.raftd.recording.RecordingException;
 import java.io.IOException;
@@ -40,6 +42,38 @@ final class RecordingFiles {
     static CommandException damaged(String name, RecordingException e) {
         return new CommandException(ExitCode.DAMAGED, "corrupt", name + " is damaged at byte " + e.offset() + ": " + e.getMessage(),
                 "save a new one");
+    }
+
+    /// A member sends a recording with its end frame.
+    static Recording requireEnd(Recording recording) throws RecordingException {
+        if (!recording.isComplete()) {
+            throw new RecordingException("the recording is cut off", recording.sizeBytes() - recording.tornBytes());
+        }
+        return recording;
+    }
+
+    /// Reports the events that are missing. The rest can still be examined, which matters most after a crash.
+    ///
+    /// @return the exit status
+    static int reportMissingEvents(List<Recording> recordings, Invocation invocation) {
+        int status = ExitCode.OK;
+        for (Recording recording : recordings) {
+            String subject = "the recording of " + MemberIds.member(recording.origin().node());
+            List<Problem> problems = new ArrayList<>();
+            if (recording.hasGap()) {
+                problems.add(Problem.of(0, "incomplete", subject + " has only " + recording.eventCount() + " of the events "
+                        + recording.firstSeq() + " to " + recording.lastSeq(), null,
+                        "add any file that is missing; a member also skips events that are too large, or that its disk cannot keep up with"));
+            }
+            if (!recording.isComplete()) {
+                problems.add(Problem.of(0, "incomplete", subject + " is cut off after event " + recording.lastSeq(), null,
+                        "that is normal if the member is still writing it, was killed, or runs release 0.6.0 or older; "
+                                + "otherwise, copy the file again"));
+            }
+            problems.forEach(problem -> FailureMapper.print(problem, invocation.isJson(), invocation.session().err()));
+            status = problems.isEmpty() ? status : ExitCode.INCOMPLETE;
+        }
+        return status;
     }
 
     /// Joins the files of each member into one recording, ordered by member id. A member's files must come from a single run.

@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "replay", description = {"Replays members' recordings, event by event, with raftctl's own Raft core.",
         "Compares each Ready with the recorded one and reports the first difference. Recordings from several "
                 + "members are merged so that every message is sent before it is received.",
+        "Also replays a recording that is cut off or has gaps, but reports that and exits with status 8.",
         "Reads commands from the terminal, or one per line from standard input; 'help' lists them."})
 final class ReplayCommand implements Callable<Integer> {
     private final Invocation invocation;
@@ -74,7 +75,15 @@ final class ReplayCommand implements Callable<Integer> {
         }
         List<Recording> recordings = RecordingFiles.read(files);
         try {
-            return check ? check(recordings) : run(player(recordings));
+            if (check) {
+                return firstFailure(check(recordings), RecordingFiles.reportMissingEvents(recordings, invocation));
+            }
+            Player player = player(recordings);
+            if (tla) {
+                requireNoGap(player);
+            }
+            int missing = RecordingFiles.reportMissingEvents(recordings, invocation);
+            return firstFailure(run(player), missing);
         } catch (RecordingException e) {
             throw RecordingFiles.damaged("a recording", e);
         }
@@ -95,7 +104,6 @@ final class ReplayCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         if (tla) {
-            requireNoGap(player);
             new TlaExport(player).write(out::line);
             return ExitCode.OK;
         }
@@ -106,15 +114,21 @@ final class ReplayCommand implements Callable<Integer> {
         int status = ExitCode.OK;
         for (String command : commands) {
             int result = language.ends(command) ? ExitCode.OK : language.run(command);
-            status = status == ExitCode.OK ? result : status;
+            status = firstFailure(status, result);
         }
         return status;
+    }
+
+    private static int firstFailure(int status, int other) {
+        return status == ExitCode.OK ? other : status;
     }
 
     /// Replays the recordings, driven by commands from the terminal or standard input.
     static int interactive(Invocation invocation, List<Recording> recordings) throws CommandException {
         try {
-            return interactive(invocation, player(recordings));
+            Player player = player(recordings);
+            int missing = RecordingFiles.reportMissingEvents(recordings, invocation);
+            return firstFailure(interactive(invocation, player), missing);
         } catch (RecordingException e) {
             throw RecordingFiles.damaged("a recording", e);
         }

@@ -54,7 +54,7 @@ public final class Player {
     public @Nullable String describeGap() {
         for (Replay replay : replays) {
             Recording r = replay.recording();
-            if (r.lastSeq() - r.firstSeq() + 1 != r.eventCount()) {
+            if (r.hasGap()) {
                 return "the recording of " + MemberIds.member(r.origin().node()) + " is missing events between " + r.firstSeq()
                         + " and "
                         + r.lastSeq();

@@ -25,7 +25,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.List;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
 import mockwebserver3.MockResponse;
 import okio.Buffer;
 import org.junit.jupiter.api.AfterEach;
@@ -69,6 +72,9 @@ class BundleCommandTest {
         words[0] = "bundle";
         words[1] = file.toString();
         System.arraycopy(options, 0, words, 2, options.length);
+        // the answers that a test has prepared come first
+        member.on("GET /v1/incidents", new IncidentsResponse(1, List.of(), List.of())).on("GET /v1/clients", UsageSamples.clients())
+                .on("GET /v1/space", UsageSamples.space("a/"));
         Run run = Ctl.at(member.url()).run(words);
         assertThat(run.status()).as(run.err()).isZero();
         return file;
@@ -141,7 +147,9 @@ class BundleCommandTest {
         current.on("GET /v1/why?index=0", evidence.withUsage(new Workload(clients, clients, 0, 0)))
                 .on("GET /v1/why?index=0&keys=false", evidence.withUsage(new Workload(hidden, hidden, 0, 0)))
                 .on("GET /v1/incidents", new IncidentsResponse(1, List.of(), List.of())).on("GET /v1/clients", clients)
-                .on("GET /v1/space", UsageSamples.space("customer-4711/"));
+                .on("GET /v1/space", UsageSamples.space("customer-4711/")).text("GET /metrics", 200, "text/plain", "")
+                .text("GET /v1/process-log", 200, "text/plain", "").refuse("GET /v1/record", ErrorCode.RECORDING_OFF, null)
+                .refuse("GET /v1/journey/cluster", ErrorCode.JOURNEY_NOT_RECORDED, null);
     }
 
     private static String contents(Path file) throws IOException {
@@ -207,8 +215,9 @@ class BundleCommandTest {
             tunnel.text("GET /metrics", 200, "text/plain", "raftd_term 3\n");
             Path file = dir.resolve("tunnel.zip");
             Run run = Ctl.at(tunnel.url()).run("bundle", file.toString());
-            assertThat(run.status()).isZero();
-            assertThat(run.out()).contains("\nskipped member-1/log.txt: ").doesNotContain("metrics.txt");
+            assertThat(run.status()).isEqualTo(ExitCode.INCOMPLETE);
+            assertThat(run.out()).contains("\nskipped member-1/log.txt: ", "\nskipped journey.json: ", "\nskipped incidents.json: ")
+                    .doesNotContain("metrics.txt");
             try (ZipFile zip = new ZipFile(file.toFile())) {
                 assertThat(zip.getEntry("member-1/metrics.txt")).isNotNull();
             }
@@ -251,9 +260,37 @@ class BundleCommandTest {
         try (FakeMember survivor = new FakeMember()) {
             survivor.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, survivor.url(), true),
                     Samples.member(2, FakeMember.closedUrl(), false)));
-            assertThat(Ctl.at(survivor.url()).run("bundle", dir.resolve("b.zip").toString()).out())
-                    .contains("\nmember 2 did not answer; its data is missing\n");
+            Run run = Ctl.at(survivor.url()).run("bundle", dir.resolve("b.zip").toString());
+            assertThat(run.out()).contains("\nmember 2 did not answer; its data is missing\n");
+            assertThat(run.status()).isEqualTo(ExitCode.INCOMPLETE);
+            assertThat(Ctl.alone().run("bundle", "open", dir.resolve("b.zip").toString(), "incidents", "-o", "json").out())
+                    .contains("[1,2]");
         }
+    }
+
+    @Test
+    void aCutRecordingIsNotSavedAsWhole() {
+        byte[] whole = GROUP.file(1);
+        member.on("GET /v1/record", new MockResponse.Builder().body(new Buffer().write(whole, 0, whole.length - 1)).build());
+        save();
+        Run run = Ctl.at(member.url()).run("bundle", dir.resolve("cut.zip").toString(), "--with-values");
+        assertThat(run.out()).contains("\nskipped member-1/recording.rec: the recording is cut off\n");
+        assertThat(run.status()).isEqualTo(ExitCode.INCOMPLETE);
+    }
+
+    @Test
+    void aChangedByteIsNoticedEvenIfTheJsonStaysValid() throws IOException {
+        Path file = dir.resolve("uncompressed.zip");
+        try (ZipFile saved = new ZipFile(save().toFile()); ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(file))) {
+            zip.setLevel(Deflater.NO_COMPRESSION);
+            zip.putNextEntry(new ZipEntry(BundleCommand.EVIDENCE));
+            saved.getInputStream(saved.getEntry(BundleCommand.EVIDENCE)).transferTo(zip);
+        }
+        assertThat(open(file, "status", "").status()).isZero();
+        Files.writeString(file, Files.readString(file, StandardCharsets.ISO_8859_1).replace(" 122,", " 123,"), StandardCharsets.ISO_8859_1);
+        Run run = open(file, "status", "");
+        assertThat(run.err()).contains("evidence.json has a wrong checksum");
+        assertThat(run.status()).isEqualTo(ExitCode.DAMAGED);
     }
 
     @Test

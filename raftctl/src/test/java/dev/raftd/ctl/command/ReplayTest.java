@@ -5,12 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.ctl.client.FakeMember;
 import dev.raftd.ctl.command.Ctl.Run;
 import dev.raftd.ctl.replay.RecordedGroup;
+import dev.raftd.recording.Recording;
+import dev.raftd.recording.RecordingException;
+import dev.raftd.recording.RecordingFormat;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
+import mockwebserver3.MockResponse;
+import okio.Buffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs `raftctl replay` without a terminal.
 class ReplayTest {
     private static final RecordedGroup GROUP = RecordedGroup.withLeaderChange();
+    private static final int MAGIC_BYTES = 8;
+    private static final int FRAME_HEADER_BYTES = 9;
 
     @TempDir
     private Path dir = Path.of("");
@@ -86,12 +97,72 @@ class ReplayTest {
                 "save a new one");
     }
 
+    /// Includes the cuts between two frames, which leave no torn bytes. Without its first checkpoint, a file is useless.
     @Test
-    void replaysATruncatedFileUpToItsLastWholeRecord() throws IOException {
-        byte[] bytes = Files.readAllBytes(file(1));
-        Files.write(file(1), Arrays.copyOf(bytes, bytes.length - 5));
+    void noCutOfAFileIsTakenForTheWhole() throws IOException {
+        byte[] bytes = GROUP.file(1);
+        for (int boundary : frameOffsets(bytes)) {
+            for (int length : List.of(boundary - 1, boundary, boundary + 1)) {
+                Files.write(file(1), Arrays.copyOf(bytes, length));
+                assertThat(replay("", "--check").status()).as("%d of %d bytes", length, bytes.length)
+                        .isEqualTo(length < frameOffsets(bytes).get(2) ? ExitCode.DAMAGED : ExitCode.INCOMPLETE);
+            }
+        }
+    }
 
-        assertThat(replay("", "--check").status()).isZero();
+    /// The offset of each frame; the last one is the end frame.
+    private static List<Integer> frameOffsets(byte[] bytes) {
+        ByteBuffer file = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+        return Stream.iterate(MAGIC_BYTES, at -> at < bytes.length, at -> at + FRAME_HEADER_BYTES + file.getInt(at)).toList();
+    }
+
+    @Test
+    void aCutFileCanBeExaminedInEveryMode() throws IOException {
+        byte[] bytes = GROUP.file(1);
+        Files.write(file(1), Arrays.copyOf(bytes, frameOffsets(bytes).getLast()));
+
+        for (Run run : List.of(replay("continue\n"), replay("", "--command", "continue"), replay("", "--check"), replay("", "--mermaid"),
+                replay("", "--tla"))) {
+            assertThat(run.out()).isNotEmpty();
+            assertThat(run.err()).startsWith("raftctl: incomplete: the recording of member 1 is cut off after event ").hasLineCount(1);
+            assertThat(run.status()).isEqualTo(ExitCode.INCOMPLETE);
+        }
+    }
+
+    /// Release 0.6.0 wrote no end frame when it began the next file.
+    @Test
+    void aFileWithoutAnEndIsWholeOnlyIfTheNextOneContinuesIt() throws IOException, RecordingException {
+        byte[] bytes = GROUP.file(1);
+        List<Integer> frames = frameOffsets(bytes);
+        // a header, and then a checkpoint and its events in turn
+        ByteArrayOutputStream next = new ByteArrayOutputStream();
+        next.write(bytes, 0, frames.get(1));
+        next.write(bytes, frames.get(3), frames.getLast() - frames.get(3));
+        next.writeBytes(RecordingFormat.trailer(Recording.parse(next.toByteArray()).eventCount()));
+        Files.write(file(2), next.toByteArray());
+
+        Files.write(file(1), Arrays.copyOf(bytes, frames.get(3)));
+        assertThat(replay("", file(2).toString(), "--check")).extracting(Run::status, Run::err).containsExactly(0, "");
+
+        Files.write(file(1), Arrays.copyOf(bytes, frames.get(2)));
+        Run gap = replay("", file(2).toString(), "--check");
+        assertThat(gap.err()).startsWith("raftctl: incomplete: the recording of member 1 has only ");
+        assertThat(gap.status()).isEqualTo(ExitCode.INCOMPLETE);
+    }
+
+    @Test
+    void recordSaveRejectsACutDownload() {
+        byte[] bytes = GROUP.file(1);
+        try (FakeMember member = new FakeMember()) {
+            member.on("GET /v1/record",
+                    new MockResponse.Builder().body(new Buffer().write(bytes, 0, frameOffsets(bytes).getLast())).build());
+            for (String target : List.of(dir.resolve("x.rec").toString(), "-")) {
+                Run run = Ctl.at(member.url()).patient().run("record", "save", target);
+                assertThat(run).extracting(Run::status, Run::out).containsExactly(ExitCode.DAMAGED, "");
+                assertThat(run.err()).contains("the recording is cut off");
+            }
+        }
+        assertThat(dir.resolve("x.rec")).doesNotExist();
     }
 
     @Test

@@ -37,7 +37,7 @@ public final class RecordedGroup {
         Member(long id, RecordedGroup group, long clockOffsetMicros) {
             this.id = id;
             RecorderConfig.Origin origin = new RecorderConfig.Origin(id, "00000000000000aa", "0.1.0");
-            recorder = new FlightRecorder(new RecorderConfig(origin, 4 << 20, 100_000,
+            recorder = new FlightRecorder(new RecorderConfig(origin, 4 << 20, 3_200,
                     () -> Instant.ofEpochSecond(1_700_000_000).plusNanos((group.micros + clockOffsetMicros) * 1_000),
                     () -> ++group.micros * 1_000), null);
             storage.applySnapshot(new Snapshot(new byte[0], new SnapshotMetadata(ConfState.of(List.of(1L, 2L, 3L)), 1, 1)));

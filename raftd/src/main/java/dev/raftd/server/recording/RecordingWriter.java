@@ -106,13 +106,18 @@ public final class RecordingWriter implements RecordingSink, AutoCloseable {
 
     @Override
     public void close() {
-        awaitWritten();
         lock.lock();
         try {
             closed = true;
             changed.signalAll();
         } finally {
             lock.unlock();
+        }
+        try {
+            // the thread writes the queued pieces and the end frame, and the process does not wait for it
+            thread.join(2 * WAIT_MILLIS_MAX);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 }

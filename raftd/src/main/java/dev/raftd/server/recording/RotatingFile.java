@@ -35,6 +35,7 @@ final class RotatingFile {
     private @Nullable DiskFile file;
     private String name = "";
     private long fileBytes;
+    private long fileEvents;
     private boolean directoryListed;
     private boolean failing;
     private volatile long lostEvents;
@@ -62,6 +63,7 @@ final class RotatingFile {
                 return;
             }
             append(RecordingFormat.frame(piece));
+            fileEvents += piece.events();
             failing = false;
         } catch (IOException | RuntimeException | Error e) {
             Uncaught.haltIfBroken(e);
@@ -75,7 +77,7 @@ final class RotatingFile {
             LOG.warn("cannot write the recording to {}: {}", directory.path(name), e.toString());
         }
         failing = true;
-        close();
+        closeFile();
     }
 
     private void startFile(byte[] preamble) throws IOException {
@@ -85,6 +87,7 @@ final class RotatingFile {
         number++;
         name = String.format(Locale.ROOT, "%s%06d%s", prefix, number, SUFFIX);
         fileBytes = 0;
+        fileEvents = 0;
         file = directory.open(name, Disk.OpenMode.CREATE);
         try {
             append(preamble);
@@ -148,7 +151,17 @@ final class RotatingFile {
         }
     }
 
+    /// Writes the end frame, by which a reader tells a finished file from one that was cut.
     void close() {
+        try {
+            append(RecordingFormat.trailer(fileEvents));
+        } catch (IOException | RuntimeException e) {
+            fail(e);
+        }
+        closeFile();
+    }
+
+    private void closeFile() {
         DiskFile closed = file;
         file = null;
         if (closed == null) {

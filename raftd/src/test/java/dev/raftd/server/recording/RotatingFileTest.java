@@ -2,6 +2,7 @@ package dev.raftd.server.recording;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.recording.RecordingFormat;
 import dev.raftd.recording.RecordingSink.Piece;
 import dev.raftd.server.sim.SimDisk;
 import dev.raftd.server.storage.Disk;
@@ -145,5 +146,19 @@ class RotatingFileTest {
         file.write(events());
         file.write(events());
         assertThat(file.lostEvents()).isEqualTo(20);
+    }
+
+    @Test
+    void onlyAFinishedFileHasAnEndFrame() throws IOException {
+        RotatingFile file = new RotatingFile(RealDisk.open(temporary), 1, SIZE_MAX);
+        for (int i = 0; i < 3; i++) {
+            file.write(checkpoint());
+            file.write(events());
+            file.write(events());
+        }
+        assertThat(Files.readAllBytes(temporary.resolve("member-1-000001.rec"))).endsWith(RecordingFormat.trailer(40));
+        assertThat(Files.readAllBytes(temporary.resolve("member-1-000002.rec"))).endsWith(RecordingFormat.frame(events()));
+        file.close();
+        assertThat(Files.readAllBytes(temporary.resolve("member-1-000002.rec"))).endsWith(RecordingFormat.trailer(20));
     }
 }
