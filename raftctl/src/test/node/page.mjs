@@ -276,6 +276,7 @@ const checks = {
         const last = await put(urls.get(next), 2);
         await cell(page, next, last).and(page.locator('.applied')).waitFor();
         await cell(page, lead, last).and(page.locator('.missing')).waitFor();
+        await cell(page, lead, last).and(page.getByLabel(`The state of entry ${last} on member ${lead} is unknown`)).waitFor();
         await saveScreenshot(page, 'killed');
         await page.setViewportSize(NARROW);
         await saveScreenshot(page, 'killed-narrow');
@@ -360,7 +361,7 @@ const checks = {
         const page = await context.newPage();
         await page.goto(`${url}/#raft`);
         await event(page, new RegExp(`Member ${lead} is not reachable`));
-        await event(page, /There is no leader/);
+        await event(page, /No leader is known/);
         await context.close();
     },
 

@@ -151,6 +151,13 @@ final class ClusterState {
         return members.get(id);
     }
 
+    /// Null if the member did not answer, or its raft loop did not.
+    @Nullable
+    StatusResponse status(long id) {
+        Evidence e = members.get(id);
+        return e == null ? null : e.status();
+    }
+
     @Nullable
     Evidence foreign(long id) {
         return members.containsKey(id) ? null : foreign.get(id);

@@ -277,7 +277,9 @@ final class ElectionReasons {
             return new VoterReason(id, false, cause.code(), cause.sentence());
         }
         CauseCode code = e != null && e.election() != null && e.election().leaseHeld() ? CauseCode.LEASE_HELD : CauseCode.ELECTION_RUNNING;
-        return new VoterReason(id, false, e == null ? CauseCode.UNREACHABLE : code, e == null ? "it did not answer" : sentence(e));
+        return e == null
+                ? VoterReason.ofUnknown(id, CauseCode.UNREACHABLE, "it did not answer")
+                : new VoterReason(id, false, code, sentence(e));
     }
 
     static String sentence(Evidence e) {

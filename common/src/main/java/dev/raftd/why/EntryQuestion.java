@@ -85,8 +85,10 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
             causes.add(Cause.of(CauseCode.IN_FLIGHT, 0, "a majority has the entry, so it is about to be committed", List.of()));
         }
         boolean isNormal = causes.getFirst().code() == CauseCode.IN_FLIGHT;
-        return diagnosis(index, "entry " + index + (newest ? ", the newest," : "") + " is not committed", isNormal,
-                arithmetic(requiredIndex), voters, causes);
+        // an earlier leader may have committed its own entry, and a later one may exist beyond a partition
+        boolean isUnknown = index < requiredIndex || causes.stream().anyMatch(c -> c.code() == CauseCode.ISOLATED);
+        String answer = "entry " + index + (newest ? ", the newest," : "") + (isUnknown ? " is not known to be" : " is not") + " committed";
+        return diagnosis(index, answer, isNormal, arithmetic(requiredIndex), voters, causes);
     }
 
     /// Learners that have the entry do not count.
@@ -143,8 +145,8 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
 
     private Diagnosis committed(long index, boolean newest) {
         // only a member itself knows what it has applied
-        List<Long> unknown = state.allIds().stream().filter(id -> lackedLogin(id) && reasons.has(id, index)).toList();
-        List<Long> lagging = state.allIds().stream().filter(id -> !reasons.hasApplied(id, index) && !unknown.contains(id)).toList();
+        List<Long> unasked = state.allIds().stream().filter(id -> lackedLogin(id) && reasons.has(id, index)).toList();
+        List<Long> lagging = state.allIds().stream().filter(id -> !reasons.hasApplied(id, index) && !unasked.contains(id)).toList();
         List<Cause> causes = new ArrayList<>();
         if (newest) {
             causes.addAll(writeBlockers());
@@ -163,19 +165,27 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
         List<Cause> overwritten = overwritten(index);
         boolean isBlocked = causes.stream().anyMatch(c -> c.code() != CauseCode.IN_FLIGHT);
         causes.addAll(overwritten);
-        String answer = "entry " + index + (newest ? ", the newest," : "") + " is committed "
-                + (lagging.isEmpty()
-                        ? "and applied " + (unknown.isEmpty() ? "everywhere" : "on the members that were asked")
-                        : "but not applied on " + (lagging.size() == 1 ? "member " : "members ") + MemberIds.list(lagging));
+        String answer = "entry " + index + (newest ? ", the newest," : "") + " is committed" + whereApplied(index);
         List<VoterReason> voters = state.voters().stream()
-                .map(id -> unknown.contains(id)
-                        ? new VoterReason(id, true, null, "it has the entry, and was not asked")
+                .map(id -> unasked.contains(id)
+                        ? VoterReason.ofUnknown(id, null, "it has the entry, and was not asked")
                         : applied(id, index))
                 .toList();
         if (causes.isEmpty()) {
             causes.add(noProblem(index));
         }
         return diagnosis(index, answer, !isBlocked, List.of(), voters, causes);
+    }
+
+    /// A missing acknowledgement proves nothing about a silent member: it may have been lost, or have gone to an earlier leader.
+    private String whereApplied(long index) {
+        List<Long> unknown = state.allIds().stream().filter(id -> state.status(id) == null).toList();
+        List<Long> behind = state.allIds().stream().filter(id -> !reasons.hasApplied(id, index) && !unknown.contains(id)).toList();
+        List<Long> done = state.allIds().stream().filter(id -> reasons.hasApplied(id, index)).toList();
+        String known = behind.isEmpty()
+                ? " and applied " + (unknown.isEmpty() ? "everywhere" : "on " + MemberIds.members(done))
+                : " but not applied on " + MemberIds.members(behind);
+        return known + (unknown.isEmpty() ? "" : "; its state on " + MemberIds.members(unknown) + " is unknown");
     }
 
     /// Sorts the members' delays, longest first, and leaves all other causes in place. Whether a slow member has the newest entry right now
@@ -254,7 +264,7 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
             return new VoterReason(id, true, null, "it has applied the entry" + (id == leader.id() ? " and is the leader" : ""));
         }
         Cause cause = reasons.whyNotApplied(id, index);
-        return new VoterReason(id, false, cause.code(), cause.sentence());
+        return new VoterReason(id, false, state.status(id) == null, cause.code(), cause.sentence());
     }
 
     /// Members with a different entry at this index, which will be replaced.

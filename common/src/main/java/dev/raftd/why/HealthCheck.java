@@ -63,7 +63,13 @@ public record HealthCheck(Severity severity, Diagnosis diagnosis) {
         Evidence member = state.member(id);
         return member == null
                 || !(isLoopStuck(member) || Effects.any(member, Effects::isWithdrawn)
-                        || member.writer().full() || member.writer().stalledMillis() >= member.electionMillis());
+                        || member.writer().full() || outlastsRequests(member));
+    }
+
+    /// Writes still succeed while a sync takes less than their timeout.
+    private static boolean outlastsRequests(Evidence member) {
+        long stalledMillis = member.writer().stalledMillis();
+        return stalledMillis >= member.electionMillis() && Math.max(stalledMillis, member.writer().syncs().lastMillis()) >= LAG_MILLIS_MAX;
     }
 
     private static boolean keepsUp(ClusterState state, Evidence leader, long id) {

@@ -294,7 +294,7 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
         }
         return (e == null ? Optional.<Cause>empty() : ProcessTrouble.of(e)).or(() -> trouble.observed(id, leader))
                 .or(() -> trouble.clientPortSilent(id)).orElseGet(() -> Cause.of(
-                        CauseCode.IN_FLIGHT, id, MemberIds.member(id) + " has the entry, and is busy applying entries",
+                        CauseCode.IN_FLIGHT, id, MemberIds.member(id) + " has the entry, but has not reported what it has applied",
                         progress(id).map(this::progressLine).orElse("")));
     }
 }

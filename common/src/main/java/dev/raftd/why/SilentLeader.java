@@ -23,9 +23,8 @@ record SilentLeader(ClusterState state, MemberTrouble trouble, ReportedLeader le
                 .orElseGet(() -> Cause.of(CauseCode.CLIENT_PORT_SILENT, leader.id(), leader.sentence(), evidence)));
         state.members().stream().map(ProcessTrouble::of).flatMap(Optional::stream).sorted(CauseOrder.BY_URGENCY).forEach(causes::add);
         state.voters().stream().filter(id -> id != leader.id()).map(this::disconnected).flatMap(Optional::stream).forEach(causes::add);
-        return new Diagnosis(question instanceof WhyQuestion.AboutEntry(long index) ? index : 0, leader.sentence() + committed(question),
-                false,
-                List.of(), state.voters().stream().map(this::voter).toList(), causes, silent);
+        return new Diagnosis(0, leader.sentence() + committed(question), false, List.of(),
+                state.voters().stream().map(this::voter).toList(), causes, silent);
     }
 
     /// Followers do not regularly send messages to each other, so only a failed connection shows that one has a problem.
@@ -44,19 +43,16 @@ record SilentLeader(ClusterState state, MemberTrouble trouble, ReportedLeader le
     private String committed(WhyQuestion question) {
         long committed = state.members().stream().filter(e -> e.status() != null).mapToLong(e -> e.status().log().committed()).max()
                 .orElse(0);
-        if (question instanceof WhyQuestion.AboutEntry(long index)) {
-            return "; entry " + index + (committed >= index ? " is committed" : " is not known to be committed");
-        }
-        return "; entry " + committed + " is committed";
+        return question instanceof WhyQuestion.AboutEntry ? "" : "; entry " + committed + " is committed";
     }
 
     private VoterReason voter(long id) {
         Evidence e = state.member(id);
         if (id == leader.id()) {
-            return new VoterReason(id, false, CauseCode.CLIENT_PORT_SILENT, "it is the leader, but did not answer");
+            return VoterReason.ofUnknown(id, CauseCode.CLIENT_PORT_SILENT, "it is the leader, but did not answer");
         }
         if (e == null) {
-            return new VoterReason(id, false, CauseCode.UNREACHABLE, "it did not answer");
+            return VoterReason.ofUnknown(id, CauseCode.UNREACHABLE, "it did not answer");
         }
         return ProcessTrouble.of(e).map(cause -> new VoterReason(id, false, cause.code(), cause.sentence()))
                 .orElseGet(() -> new VoterReason(id, true, null, ElectionReasons.sentence(e)));

@@ -105,13 +105,14 @@ public final class Why {
         MemberTrouble trouble = new MemberTrouble(state);
         Evidence leader = state.leader();
         if (leader == null) {
-            return state.reportedLeader().map(reported -> new SilentLeader(state, trouble, reported).answer(question, survey.silent()))
-                    .orElseGet(() -> withoutLeader(state, trouble, survey, question));
+            return withEntry(state, question,
+                    state.reportedLeader().map(reported -> new SilentLeader(state, trouble, reported).answer(question, survey.silent()))
+                            .orElseGet(() -> withoutLeader(state, trouble, survey)));
         }
         StatusResponse status = leader.status();
         Evidence.LeaderEvidence leading = leader.leading();
         if (status == null || leading == null) {
-            return leaderBusy(state, trouble, leader, survey);
+            return withEntry(state, question, leaderBusy(state, trouble, leader, survey));
         }
         ReplicationReasons reasons = new ReplicationReasons(state, trouble, leader, status, leading);
         EntryQuestion entries = new EntryQuestion(state, trouble, reasons, new ActiveLeader(leader, status, leading), survey.silent());
@@ -143,20 +144,15 @@ public final class Why {
         }
     }
 
-    private static Diagnosis withoutLeader(ClusterState state, MemberTrouble trouble, ClusterEvidence survey, WhyQuestion question) {
+    private static Diagnosis withoutLeader(ClusterState state, MemberTrouble trouble, ClusterEvidence survey) {
         ElectionReasons reasons = new ElectionReasons(state, trouble);
         List<Cause> causes = reasons.causes();
         List<VoterReason> voters = state.voters().stream().map(reasons::voter).toList();
         List<String> quorum = state.halves().stream().map(half -> half.arithmetic(id -> state.member(id) != null)).toList();
-        return new Diagnosis(question instanceof WhyQuestion.AboutEntry(long index) ? index : 0,
-                answerWithoutLeader(state, question, causes.getFirst()),
-                false, quorum,
-                voters,
-                causes,
-                survey.silent());
+        return new Diagnosis(0, answerWithoutLeader(state, causes.getFirst()), false, quorum, voters, causes, survey.silent());
     }
 
-    private static String answerWithoutLeader(ClusterState state, WhyQuestion question, Cause first) {
+    private static String answerWithoutLeader(ClusterState state, Cause first) {
         String answer = "there is no leader, so no new entry can be committed and no read can be confirmed";
         if (first.code() == CauseCode.ISOLATED) {
             answer = "the members that answered do not know of a leader";
@@ -165,11 +161,26 @@ public final class Why {
         } else if (state.members().size() == 1 && state.voters().size() > 1) {
             answer = "the only member that answered does not know of a leader, so it cannot commit entries or confirm reads";
         }
+        return answer;
+    }
+
+    /// Without the leader's evidence, each voter's own report still shows whether it has applied the entry in question.
+    private static Diagnosis withEntry(ClusterState state, WhyQuestion question, Diagnosis d) {
         if (!(question instanceof WhyQuestion.AboutEntry(long index))) {
-            return answer;
+            return d;
         }
+        List<VoterReason> voters = d.voters().stream().map(voter -> {
+            StatusResponse status = state.status(voter.id());
+            if (status == null) {
+                return VoterReason.ofUnknown(voter.id(), voter.code(), voter.sentence());
+            }
+            return status.log().applied() >= index
+                    ? new VoterReason(voter.id(), true, null, "it has applied the entry")
+                    : new VoterReason(voter.id(), false, voter.code(), voter.sentence());
+        }).toList();
         boolean committed = state.members().stream().anyMatch(e -> e.status() != null && e.status().log().committed() >= index);
-        return answer + (committed ? "; entry " + index + " is already committed" : "; entry " + index + " is not known to be committed");
+        String answer = d.answer() + "; entry " + index + (committed ? " is already committed" : " is not known to be committed");
+        return new Diagnosis(index, answer, d.healthy(), d.quorum(), voters, d.causes(), d.silent());
     }
 
     /// The answer if the leader is known, but its raft loop does not respond.
@@ -178,8 +189,9 @@ public final class Why {
                 MemberIds.member(leader.id()) + " is the leader, and its raft loop is busy", List.of()));
         List<VoterReason> voters = state.voters().stream().map(id -> id == leader.id()
                 ? new VoterReason(id, false, cause.code(), cause.sentence())
-                : new VoterReason(id, state.member(id) != null, state.member(id) == null ? CauseCode.UNREACHABLE : null,
-                        state.member(id) == null ? "it did not answer" : ElectionReasons.sentence(state.member(id))))
+                : state.member(id) == null
+                        ? VoterReason.ofUnknown(id, CauseCode.UNREACHABLE, "it did not answer")
+                        : new VoterReason(id, true, null, ElectionReasons.sentence(state.member(id))))
                 .toList();
         return new Diagnosis(0, "the leader, " + MemberIds.member(leader.id()) + ", is busy", cause.code() == CauseCode.IN_FLIGHT,
                 List.of(),

@@ -1,6 +1,7 @@
 package dev.raftd.why;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.raftd.api.Evidence.EntryPlace;
 import dev.raftd.api.Evidence.Link;
@@ -213,5 +214,49 @@ class EntryQuestionTest extends ThreeMembers {
     void aFollowerThatHasTheEntryWaitsForTheCommitIndex() {
         three.committed = three.applied = 109;
         assertThat(newest().first().sentence()).isEqualTo("member 3 has the entry, and is about to learn that it is committed");
+    }
+
+    @Test
+    void theStateOfAnEntryOnASilentMemberIsUnknown() {
+        // a new leader has no acknowledgement from a member that was down before its election
+        for (long match : List.of(120L, 40L, 0L)) {
+            one.match(3, match).link(3, "connection_refused", "").lastHeard(3, 60_000);
+            Diagnosis diagnosis = why(new WhyQuestion.AboutEntry(50), List.of(silent(3, SilentMember.FailureKind.REFUSED)), one, two);
+            assertThat(diagnosis.answer())
+                    .isEqualTo("entry 50 is committed and applied on members 1 and 2; its state on member 3 is unknown");
+            assertThat(diagnosis.voters()).extracting(VoterReason::unknown).containsExactly(false, false, true);
+            assertThat(diagnosis.first().code()).isEqualTo(CauseCode.UNREACHABLE);
+        }
+    }
+
+    @Test
+    void onlyAMemberThatReportsItHasNotAppliedAnEntry() {
+        two.applied = 40;
+        Diagnosis diagnosis = why(new WhyQuestion.AboutEntry(50), List.of(silent(3, SilentMember.FailureKind.NO_ANSWER)), one, two);
+        assertThat(diagnosis.answer()).isEqualTo("entry 50 is committed but not applied on member 2; its state on member 3 is unknown");
+        assertThat(diagnosis.voters()).extracting(VoterReason::has, VoterReason::unknown).containsExactly(tuple(true, false),
+                tuple(false, false), tuple(false, true));
+    }
+
+    @Test
+    void withoutTheLeaderEachVoterAnswersForItself() {
+        three.applied = 40;
+        for (long lead : List.of(1L, 0L)) {
+            two.lead = three.lead = lead;
+            Diagnosis diagnosis = why(new WhyQuestion.AboutEntry(50), List.of(silent(1, SilentMember.FailureKind.REFUSED)), two, three);
+            assertThat(diagnosis.answer()).endsWith("; entry 50 is already committed");
+            assertThat(diagnosis.voters()).extracting(VoterReason::has, VoterReason::unknown).containsExactly(tuple(false, true),
+                    tuple(true, false), tuple(false, false));
+        }
+    }
+
+    @Test
+    void anEarlierLeaderMayHaveCommittedItsEntry() {
+        one.committed = one.applied = 100;
+        one.firstIndexOfTerm = 120;
+        one.match(2, 0).match(3, 0);
+        List<SilentMember> silent = List.of(silent(2, SilentMember.FailureKind.REFUSED), silent(3, SilentMember.FailureKind.REFUSED));
+        assertThat(why(new WhyQuestion.AboutEntry(119), silent, one).answer()).isEqualTo("entry 119 is not known to be committed");
+        assertThat(why(new WhyQuestion.AboutEntry(120), silent, one).answer()).isEqualTo("entry 120 is not committed");
     }
 }

@@ -66,6 +66,14 @@ class HealthCheckTest extends ThreeMembers {
     }
 
     @Test
+    void syncsOnAMajorityAreCriticalOnlyIfWritesTimeOut() {
+        two.writer = three.writer = new Writer(false, 1 << 30, 4, 1_500, new RecentSyncs(2_000, 2_000, 0));
+        assertThat(severity()).isEqualTo(Severity.WARNING);
+        two.writer = three.writer = new Writer(false, 1 << 30, 4, 1_500, new RecentSyncs(8_000, 8_000, 0));
+        assertThat(severity()).isEqualTo(Severity.CRITICAL);
+    }
+
+    @Test
     void slowOrNearlyFullDisksAreAWarningEvenOnAllMembers() {
         one.writer = two.writer = three.writer = new Writer(false, 8 << 20, 0, 0, new RecentSyncs(3, 3, 0));
         one.steadySyncMillis = two.steadySyncMillis = three.steadySyncMillis = 200;

@@ -15,7 +15,8 @@ class SilentLeaderTest extends ThreeMembers {
                 List.of(silent(1, SilentMember.FailureKind.UNREACHABLE)), two,
                 three);
         assertThat(diagnosis.answer())
-                .isEqualTo("member 1 leads, as members 2 and 3 report, but does not answer at http://client1; entry 120 is committed");
+                .isEqualTo(
+                        "member 1 leads, as members 2 and 3 report, but does not answer at http://client1; entry 120 is already committed");
         assertThat(diagnosis.first().code()).isEqualTo(CauseCode.CLIENT_PORT_SILENT);
         assertThat(diagnosis.first().member()).isEqualTo(1);
         assertThat(diagnosis.first().evidence()).first().isEqualTo("request to http://client1: no response");

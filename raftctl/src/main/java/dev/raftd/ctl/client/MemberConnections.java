@@ -211,14 +211,19 @@ public final class MemberConnections implements AutoCloseable {
         } catch (TlsException e) {
             return new Attempt.TlsFailed<>(e.reason(), e.next());
         }
-        call.timeout().timeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        // Other requests keep to real time, because a lease or a caller's retry may depend on it.
+        ReadTimeout readTimeout = request.method().equals("GET") ? new ReadTimeout(clock, timeout, call::cancel) : null;
+        if (readTimeout == null) {
+            call.timeout().timeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        }
         register(call, tracker);
-        try (Response response = call.execute()) {
+        try (readTimeout; Response response = call.execute()) {
             boolean isAnswer = response.isSuccessful() || request.answer() == Cluster.HealthBody.class;
             return isAnswer ? answer(response, request.answer()) : refusal(endpoint, response, request.safety());
         } catch (Authorization.UnprovenException e) {
             return new Attempt.NotSent<>(MemberVerifier.NOT_ASKED, Attempt.Fault.UNPROVEN);
-        } catch (IOException e) {
+        } catch (IOException failure) {
+            IOException e = readTimeout != null && readTimeout.isExpired() ? new InterruptedIOException("timeout") : failure;
             if (tracker.cancelled || Thread.currentThread().isInterrupted()) {
                 return new Attempt.Cancelled<>(tracker.sent, tracker.connected);
             }

@@ -13,6 +13,11 @@ public final class NetworkClock {
     /// Prevents a busy loop if the clock stops just before a deadline.
     private static final long POLL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(5);
 
+    /// A thread that waits on this clock reads it at least this often.
+    static final long POLL_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+    /// A longer time between two readings means that this process was not running, and could not have seen an answer.
+    private static final long STEP_NANOS_MAX = 2 * POLL_NANOS_MAX;
+
     private final LongSupplier realNanos;
     private int requests;
     private int waits;
@@ -42,7 +47,7 @@ public final class NetworkClock {
         long deadlineNanos = nanos() + limit.toNanos();
         T result = source.poll(0);
         for (long leftNanos = limit.toNanos(); result == null && leftNanos > 0; leftNanos = deadlineNanos - nanos()) {
-            result = source.poll(Math.max(leftNanos, POLL_NANOS_MIN));
+            result = source.poll(Math.clamp(leftNanos, POLL_NANOS_MIN, POLL_NANOS_MAX));
         }
         return result;
     }
@@ -67,10 +72,19 @@ public final class NetworkClock {
         waits--;
     }
 
+    synchronized boolean isRunning() {
+        update();
+        return isWaiting();
+    }
+
+    private boolean isWaiting() {
+        return requests > 0 && waits >= requests;
+    }
+
     private void update() {
         long nowNanos = realNanos.getAsLong();
-        if (requests > 0 && waits >= requests) {
-            elapsedNanos += nowNanos - updatedNanos;
+        if (isWaiting()) {
+            elapsedNanos += Math.min(nowNanos - updatedNanos, STEP_NANOS_MAX);
         }
         updatedNanos = nowNanos;
     }

@@ -3,6 +3,7 @@ package dev.raftd.ctl.command;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.Style;
@@ -45,7 +46,11 @@ record CheckReport(CheckStatus status, String code, String sentence, @Nullable S
 
     /// If no member answers, clients cannot read or write either. Other failures, such as a wrong password, say nothing about the cluster.
     static CheckReport of(CommandException failure) {
-        CheckStatus status = failure.code().equals("unreachable") ? CheckStatus.CRITICAL : CheckStatus.UNKNOWN;
+        CheckStatus status = switch (failure.code()) {
+            case "unreachable" -> CheckStatus.CRITICAL;
+            case ClusterSurvey.SLOW -> CheckStatus.WARNING;
+            default -> CheckStatus.UNKNOWN;
+        };
         return new CheckReport(status, failure.code(), failure.sentence(), failure.next(), null);
     }
 
@@ -54,8 +59,9 @@ record CheckReport(CheckStatus status, String code, String sentence, @Nullable S
         if (status != CheckStatus.OK) {
             return this;
         }
-        List<String> faults = members.stream()
-                .flatMap(member -> cluster.healthFault(member).map(fault -> member + " fails /health: " + fault).stream()).toList();
+        List<String> faults = ParallelRequests.values(ParallelRequests.askAll(cluster, members,
+                member -> member.healthFault(member.connected()).map(fault -> member.connected() + " fails /health: " + fault)
+                        .orElse(null)));
         return faults.isEmpty()
                 ? this
                 : new CheckReport(faults.size() == members.size() ? CheckStatus.CRITICAL : CheckStatus.WARNING, "unhealthy",

@@ -25,6 +25,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -51,6 +52,11 @@ final class ClusterSurvey {
     /// A member that forwards a request tries twice, for a second each.
     private static final Duration RELAY_TIMEOUT = Duration.ofSeconds(2);
 
+    /// The code of the failure if the members serve reads, but none has sent its evidence in time.
+    static final String SLOW = "slow";
+    /// A member that the others have not heard from for this many election timeouts is not worth waiting for.
+    private static final int SILENT_TIMEOUTS = 3;
+
     private static final Duration UNLIMITED = Duration.ofHours(1);
 
     /// Prefix of the error types that a member's peer port returns.
@@ -67,15 +73,17 @@ final class ClusterSurvey {
     private final NetworkClock clock;
     /// The overall deadline, on [#clock].
     private long endNanos;
-    /// Whether the overall deadline waits for a slow first answer.
+    /// Whether the overall deadline waits for a slow first answer, and for members that are slow but running.
     private final boolean isPatient;
     private Duration remainingTimeout = REMAINING_TIMEOUT;
+    private boolean hasTriedRead;
+    private boolean servesReads;
 
     private record SurveyedMember(Endpoint endpoint, Attempt<Evidence> attempt, long millis) {}
 
     /// @param index index of the entry in question, 0 for none
     ClusterSurvey(Cluster cluster, long index) {
-        this(cluster, index, UNLIMITED, false);
+        this(cluster, index, UNLIMITED, true);
     }
 
     private ClusterSurvey(Cluster cluster, long index, Duration duration, boolean isPatient) {
@@ -92,7 +100,7 @@ final class ClusterSurvey {
     }
 
     /// Like [#within], but waits for the first answer until the cluster's timeout, because a slow cluster is not unreachable. A late
-    /// first answer extends the limit for the other members.
+    /// first answer extends the limit for the other members, and so does a member that the others still hear from.
     static ClusterSurvey withinUnlessSlow(Duration duration, Cluster cluster) {
         return new ClusterSurvey(cluster, 0, duration, true);
     }
@@ -124,6 +132,12 @@ final class ClusterSurvey {
     List<Endpoint> liveEndpoints() {
         Stream<Endpoint> running = evidenceById().values().stream().flatMap(evidence -> Stream.ofNullable(endpointOf(evidence)));
         return Stream.concat(running, asked.stream().filter(endpoint -> waitingProblem(endpoint) != null)).toList();
+    }
+
+    /// The endpoints of the members whose raft loop answered.
+    List<Endpoint> responsiveEndpoints() {
+        return evidenceById().values().stream().filter(evidence -> evidence.status() != null)
+                .flatMap(evidence -> Stream.ofNullable(endpointOf(evidence))).toList();
     }
 
     private @Nullable Problem waitingProblem(Endpoint endpoint) {
@@ -171,6 +185,11 @@ final class ClusterSurvey {
                 return new CommandException(ExitCode.UNREACHABLE, RequestException.TLS_FAILED, reasons(), failed.next());
             }
         }
+        if (servesReads) {
+            return new CommandException(ExitCode.UNREACHABLE, SLOW,
+                    "the cluster serves reads, but no member reported its state in time: " + reasons(),
+                    "check the load on the members' machines, and try again with a longer --timeout");
+        }
         return new CommandException(ExitCode.UNREACHABLE, "unreachable", "no endpoint answered: " + reasons(),
                 "check that the members are running, or use -e to choose other endpoints; "
                         + "if a member has exited, its log or 'raftd log ls --data-dir DIR' shows why");
@@ -211,9 +230,19 @@ final class ClusterSurvey {
             }
             boolean noneAnswered = evidenceById().isEmpty();
             long deadlineNanos = noneAnswered ? endNanos : Math.min(endNanos, lastRequestNanos + remainingTimeout.toNanos());
-            SurveyedMember answer = cancelled || (noneAnswered && isPatient)
-                    ? requests.take()
-                    : clock.await(Duration.ofNanos(deadlineNanos - clock.nanos()), requests::poll);
+            SurveyedMember answer;
+            if (cancelled) {
+                answer = requests.take();
+            } else if (noneAnswered && isPatient) {
+                answer = awaitFirst(requests);
+            } else {
+                answer = clock.await(Duration.ofNanos(deadlineNanos - clock.nanos()), requests::poll);
+            }
+            if (answer == null && isPatient && awaitsRunningMember(startNanos)) {
+                lastRequestNanos = clock.nanos();
+                endNanos = Math.max(endNanos, lastRequestNanos + remainingTimeout.toNanos());
+                continue;
+            }
             if (answer == null) {
                 cluster.cancel();
                 cancelled = true;
@@ -233,6 +262,55 @@ final class ClusterSurvey {
         if (cancelled) {
             cluster.resume();
         }
+    }
+
+    /// Evidence costs a member more than a client's request. If it is late, a linearizable read tells a slow cluster from a frozen one. That
+    /// read ends together with the requests for evidence, so a frozen cluster is reported no later.
+    private SurveyedMember awaitFirst(ParallelRequests<SurveyedMember> requests) throws InterruptedException {
+        Duration left = cluster.timeout().minus(REMAINING_TIMEOUT);
+        if (hasTriedRead || !left.isPositive()) {
+            return requests.take();
+        }
+        SurveyedMember answer = clock.await(REMAINING_TIMEOUT, requests::poll);
+        if (answer != null) {
+            return answer;
+        }
+        hasTriedRead = true;
+        try {
+            cluster.with(cluster.endpoints(), left).hedgingWithin(Duration.ZERO).checkHealth();
+            servesReads = true;
+        } catch (RequestException e) {
+            // the requests for evidence report their own failures
+        }
+        return requests.take();
+    }
+
+    /// Whether a member that has yet to answer has sent its peers a message since the survey began. Renews their evidence to find out.
+    private boolean awaitsRunningMember(long startNanos) {
+        if (!hearsAwaitedMember(Long.MAX_VALUE)) {
+            return false;
+        }
+        long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        List<ParallelRequests.Request<SurveyedMember>> again = responsiveEndpoints()
+                .stream().<ParallelRequests.Request<SurveyedMember>>map(endpoint -> () -> ask(endpoint)).toList();
+        for (SurveyedMember renewed : ParallelRequests.values(ParallelRequests.askWithin(clock, remainingTimeout, again))) {
+            if (renewed.attempt instanceof Attempt.Answered) {
+                attempts.put(renewed.endpoint, renewed.attempt);
+            }
+        }
+        return hearsAwaitedMember(elapsedMillis);
+    }
+
+    private boolean hearsAwaitedMember(long agoMillisMax) {
+        Map<Long, Evidence> answered = evidenceById();
+        Collection<Member> members = members().values();
+        List<Endpoint> pending = asked.stream().filter(endpoint -> !attempts.containsKey(endpoint)).toList();
+        // an endpoint that no member advertises may lead to any of them
+        boolean awaitsAny = !members.stream().map(ClusterSurvey::endpoint).toList().containsAll(pending);
+        Set<Long> awaited = members.stream().filter(member -> !answered.containsKey(member.id()))
+                .filter(member -> awaitsAny || pending.contains(endpoint(member))).map(Member::id).collect(Collectors.toSet());
+        return answered.values().stream().anyMatch(observer -> observer.heard().stream().anyMatch(heard -> awaited.contains(heard.peer())
+                && heard.agoMillis() < Math.min(agoMillisMax, SILENT_TIMEOUTS * observer.electionMillis())));
     }
 
     private SurveyedMember ask(Endpoint endpoint) {

@@ -2,14 +2,12 @@ package dev.raftd.ctl.command;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import dev.raftd.api.OverwrittenResponse;
 import dev.raftd.api.OverwrittenResponse.OverwrittenRange;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Style;
-import java.time.Duration;
 import java.util.List;
 
 /// Asks members which of their entries were overwritten. The answers only add to another result, so a member that fails or runs an earlier
@@ -18,15 +16,10 @@ final class OverwrittenSurvey {
     /// Another result with these entries.
     record WithOverwritten<T>(@JsonUnwrapped T result, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<OverwrittenRange> overwritten) {}
 
-    /// A member whose raft loop is stuck does not answer.
-    private static final Duration WAIT = Duration.ofSeconds(2);
-
     private OverwrittenSurvey() {}
 
     static List<OverwrittenRange> collect(Cluster cluster, List<Endpoint> members, long from, long to) {
-        List<ParallelRequests.Request<OverwrittenResponse>> requests = members.stream().<ParallelRequests.Request<OverwrittenResponse>>map(
-                member -> cluster.with(List.of(member), cluster.timeout())::overwritten).toList();
-        return ParallelRequests.values(ParallelRequests.askWithin(cluster.clock(), WAIT, requests)).stream()
+        return ParallelRequests.values(ParallelRequests.askAll(cluster, members, Cluster::overwritten)).stream()
                 .flatMap(answer -> answer.ranges().stream()).filter(range -> range.overlaps(from, to)).toList();
     }
 
@@ -38,7 +31,7 @@ final class OverwrittenSurvey {
         } catch (CommandException e) {
             return List.of();
         }
-        return collect(cluster, survey.liveEndpoints(), index, index);
+        return collect(cluster, survey.responsiveEndpoints(), index, index);
     }
 
     static void print(List<OverwrittenRange> ranges, LineOutput out) {

@@ -89,7 +89,8 @@ final class TopCommand implements Callable<Integer> {
     private Top createTop() throws CommandException, RequestException {
         Cluster cluster = invocation.cluster();
         Duration timeout = interval.compareTo(TIMEOUT_MIN) < 0 ? TIMEOUT_MIN : interval;
-        timeout = timeout.compareTo(cluster.timeout()) < 0 ? timeout : cluster.timeout();
+        // a single frame has no later one that could correct it
+        timeout = timeout.compareTo(cluster.timeout()) < 0 && !once && !invocation.isJson() ? timeout : cluster.timeout();
         boolean asciiOnly = ascii || !Glyphs.isUtf8(invocation.session().environment());
         Top top = new Top(new StatusPoller(cluster, timeout), cluster, interval, invocation.out().colour(), asciiOnly);
         top.select(view == null ? TopView.MEMBERS : view);

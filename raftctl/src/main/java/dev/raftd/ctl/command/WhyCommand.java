@@ -123,7 +123,8 @@ final class WhyCommand implements Callable<Integer> {
         ClusterEvidence evidence = survey.collectOrWaiting();
         Diagnosis diagnosis = Why.diagnose(evidence, question);
         if (index != null) {
-            diagnosis = LostEntries.addTo(diagnosis, evidence, OverwrittenSurvey.collect(cluster, survey.liveEndpoints(), index, index));
+            diagnosis = LostEntries.addTo(diagnosis, evidence,
+                    OverwrittenSurvey.collect(cluster, survey.responsiveEndpoints(), index, index));
         }
         WhyReport report = WhyReport.of(diagnosis, evidence, cluster, survey.liveEndpoints());
         long term = LostEntries.currentTerm(evidence);

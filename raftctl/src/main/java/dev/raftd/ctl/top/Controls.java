@@ -117,7 +117,7 @@ final class Controls {
     private static ViewState transfer(ViewState state, Frame frame) {
         Optional<StatusResponse> leader = frame.leader();
         if (leader.isEmpty()) {
-            return state.withMessage("there is no leader, so leadership cannot be transferred");
+            return state.withMessage("no leader is known, so leadership cannot be transferred");
         }
         List<Long> targets = leader.get().config().voters().stream().filter(id -> id != leader.get().self().id())
                 .sorted(Long::compareUnsigned).toList();

@@ -45,7 +45,7 @@ final class MembersPanel {
                 Column.number("ID", CellText.idColumns(frame), 0, row -> CellText.id(frame, row.id())),
                 Column.text("ROLE", 12, 1, row -> statusCell(row, CellText::role)),
                 Column.number("TERM", 6, 3, row -> statusCell(row, s -> Long.toString(s.raft().term()))),
-                Column.number("LAG", 6, 4, row -> statusCell(row, s -> Numbers.count(frame.lag(s)))),
+                Column.number("LAG", 6, 4, row -> statusCell(row, s -> frame.leader().isEmpty() ? "-" : Numbers.count(frame.lag(s)))),
                 Column.number("ENTRIES/S", 9, 2, row -> rateCell(row, Rates::applied)),
                 Column.number("BATCH", 5, 7, row -> rateCell(row, rates -> rates.disk().entriesPerBatch())),
                 Column.number("FSYNC", 7, 5, row -> row.rates() == null ? "-" : Numbers.millis(row.rates().disk().syncMillis())),

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Status reports of all members that answered.
@@ -65,6 +66,13 @@ public record ClusterStatus(List<StatusResponse> members, List<UnreachableMember
     @JsonProperty(value = "prospects", access = JsonProperty.Access.READ_ONLY)
     public List<Member> prospects() {
         return pendingRoles;
+    }
+
+    /// The members without a status. The leader's may have come through a follower.
+    List<Long> unreported() {
+        return Stream.concat(unreachable.stream().map(UnreachableMember::id), busy.stream().map(BusyMember::id))
+                .filter(id -> members.stream().noneMatch(member -> member.self().id() == id)).distinct().sorted(Long::compareUnsigned)
+                .toList();
     }
 
     /// The leader with the highest term. A deposed leader may still report the leader role.

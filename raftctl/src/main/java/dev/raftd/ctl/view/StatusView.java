@@ -127,7 +127,7 @@ public final class StatusView {
         out.line("");
         out.message("store: keys " + store.keys() + ", old versions " + size.oldVersions() + ", size " + ViewText.bytes(size.bytes())
                 + (size.quotaBytes() == 0 ? "" : " of " + ViewText.bytes(size.quotaBytes())) + ", leases " + store.leases() + ", watches "
-                + watches);
+                + watches + (status.unreported().isEmpty() ? "" : " or more"));
         CapacityView.print(status.members(), out);
         slowWatches(status, out);
     }

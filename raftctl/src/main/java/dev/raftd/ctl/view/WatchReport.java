@@ -1,5 +1,6 @@
 package dev.raftd.ctl.view;
 
+import dev.raftd.MemberIds;
 import dev.raftd.api.StatusResponse.WatchStatus;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.ctl.output.LineOutput;
@@ -9,13 +10,15 @@ import dev.raftd.ctl.output.TextTable;
 import java.util.List;
 
 /// The watches of each member, and how far the slowest one is behind.
-public record WatchReport(List<MemberWatches> members) {
+///
+/// @param unknown the members that have not reported their watches
+public record WatchReport(List<MemberWatches> members, List<Long> unknown) {
     /// @param missing           number of revisions that the slowest client has not received
     /// @param compactedRevision the oldest revision that can be read
     public record MemberWatches(long id, WatchStatus watches, long missing, long compactedRevision) {}
 
     public static WatchReport of(ClusterStatus status) {
-        return new WatchReport(status.members().stream().map(WatchReport::of).toList());
+        return new WatchReport(status.members().stream().map(WatchReport::of).toList(), status.unreported());
     }
 
     private static MemberWatches of(StatusResponse member) {
@@ -28,9 +31,12 @@ public record WatchReport(List<MemberWatches> members) {
         int behind = members.stream().mapToInt(member -> member.watches.behind()).sum();
         long compacted = members.stream().mapToLong(member -> member.watches.compacted()).sum();
         out.message(behind == 0 ? Style.GOOD : Style.BAD, behind == 0
-                ? "every watch has reported all changes"
+                ? "every watch " + (unknown.isEmpty() ? "" : "on the members that answered ") + "has reported all changes"
                 : behind + (behind == 1 ? " watch is" : " watches are")
                         + " behind: the client reads changes more slowly than they are made");
+        if (!unknown.isEmpty()) {
+            out.message(Style.BAD, "the watches on " + MemberIds.members(unknown) + " are unknown; 'raftctl why' shows the reason");
+        }
         out.line("");
         TextTable table = new TextTable("MEMBER", "WATCHES", "BEHIND", "SLOWEST", "MISSING REVISIONS", "ENDED BY COMPACTION")
                 .cut("SLOWEST");

@@ -110,7 +110,8 @@ public final class WhyView {
         }
         TextTable table = new TextTable("VOTER", "DONE", "REASON", "DETAIL").wrapLastColumn();
         for (VoterReason voter : diagnosis.voters()) {
-            table.row(voter.has() ? Style.PLAIN : Style.BAD, Long.toUnsignedString(voter.id()), ViewText.yesOrNo(voter.has()),
+            table.row(voter.has() ? Style.PLAIN : Style.BAD, Long.toUnsignedString(voter.id()),
+                    voter.unknown() ? "unknown" : ViewText.yesOrNo(voter.has()),
                     voter.code() == null ? "-" : voter.code().toString(),
                     Printable.line(out.isScreen() ? detail(voter, diagnosis) : voter.sentence()));
         }

@@ -316,6 +316,18 @@ class ClusterTest {
         assertThat(cluster.get(KEY, false).kv().value()).isEqualTo(VALUE);
     }
 
+    /// A request that never waits for the network stands for the work of this process.
+    @Test
+    @Tag("full")
+    @Tag("soak-deadlines")
+    void theOwnWorkOfThisProcessExtendsTheTimeoutOfAReadButNotForEver() throws RequestException {
+        one.slow("GET /v1/status", Duration.ofMillis(2_500), Samples.status(1, 1, 122, 122)).stall(GET);
+        transport.clock().requestStarted();
+        assertThat(new Cluster(transport, List.of(one.endpoint()), Duration.ofSeconds(2)).status().self().id()).isEqualTo(1);
+        Cluster hasty = new Cluster(transport, List.of(one.endpoint()), Duration.ofMillis(100));
+        assertThat(failure(() -> hasty.get(KEY, false)).problem().detail()).contains("no answer within");
+    }
+
     @Test
     void stopsAtTheDeadline() {
         one.stall(GET);

@@ -40,4 +40,12 @@ class NetworkClockTest {
         assertThat(result).isNull();
         assertThat(realNanos).isEqualTo(4 * SECOND.toNanos());
     }
+
+    @Test
+    void aPauseOfThisProcessCountsAsOneShortStep() {
+        clock.requestStarted();
+        clock.waitStarted();
+        realNanos += 60 * SECOND.toNanos();
+        assertThat(clock.nanos()).isEqualTo(2 * NetworkClock.POLL_NANOS_MAX);
+    }
 }

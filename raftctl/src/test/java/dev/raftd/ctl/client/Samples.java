@@ -66,8 +66,14 @@ public final class Samples {
 
     /// The evidence of a healthy member.
     public static Evidence evidence(StatusResponse status, Member... members) {
+        return evidence(status, 0, members);
+    }
+
+    /// @param heardAgoMillis since the last message of each other member
+    public static Evidence evidence(StatusResponse status, long heardAgoMillis, Member... members) {
         boolean leads = status.raft().lead() == status.self().id();
-        List<LastHeard> heard = Stream.of(members).filter(m -> m.id() != status.self().id()).map(m -> new LastHeard(m.id(), 0)).toList();
+        List<LastHeard> heard = Stream.of(members).filter(m -> m.id() != status.self().id())
+                .map(m -> new LastHeard(m.id(), heardAgoMillis)).toList();
         List<Link> links = heard.stream()
                 .map(h -> new Link(h.peer(), "http://peer", true, 9_000, 0, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null, 0))
                 .toList();

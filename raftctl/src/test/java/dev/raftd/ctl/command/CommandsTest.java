@@ -375,7 +375,7 @@ class CommandsTest {
                     1   0.1.0    1 s     5.0 GiB    -
                     2   0.1.0    1 s     5.0 GiB    -
 
-                    store: keys 2, old versions 5, size 3 MiB of 100 MiB, leases 1, watches 4
+                    store: keys 2, old versions 5, size 3 MiB of 100 MiB, leases 1, watches 4 or more
                     last commit: entry 121, 7.8 ms after the leader appended it, 4 s ago
 
                     member 2 leads term 3; its view of the peers:
@@ -550,6 +550,21 @@ class CommandsTest {
                 + "{\"node\":1,\"seq\":8,\"time\":\"T\",\"text\":\"eight\\n\"}\n");
         assertThat(run.status()).as("the member ended the stream").isEqualTo(3);
         assertThat(run.err()).contains("the connection to the member was lost");
+    }
+
+    @Test
+    void readyReportsTheReadysThatTheMemberHasDropped() {
+        member.on("GET /v1/ready?last=2", new ReadyResponse(List.of(new ReadyTrace(1, 1, "T", "one\n"))))
+                .on("GET /v1/ready?last=2", new ReadyResponse(List.of(new ReadyTrace(1, 7, "T", "seven\n"))));
+        assertThat(run("ready", "--last", "2")).as("there has been only one").extracting(Run::status, Run::err).containsExactly(0, "");
+        Run past = run("ready", "--last", "2");
+        assertThat(past.out()).contains("seven");
+        assertThat(past.err()).startsWith("raftctl: incomplete: only 1 of 2 Readys are available");
+        assertThat(past.status()).isEqualTo(ExitCode.INCOMPLETE);
+
+        member.text("GET /v1/ready/stream", 200, "application/x-ndjson", FakeMember.json(new ReadyTrace(1, 7, "T", "seven\n")) + "\n"
+                + FakeMember.json(new ReadyTrace(1, 11, "T", "eleven\n")) + "\n");
+        assertThat(run("ready", "--follow").err()).startsWith("raftctl: incomplete: the member dropped the Readys #8 to #10,");
     }
 
     @Test

@@ -194,10 +194,10 @@ class ShellTest {
         environment = Map.of();
         try (FakeMember silent = new FakeMember()) {
             silent.stall("GET /v1/why?index=0");
-            member.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 2, 120, 118), Samples.member(1, member.url(), false),
-                    Samples.member(2, silent.url(), true)));
+            member.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 2, 120, 118), 60_000,
+                    Samples.member(1, member.url(), false), Samples.member(2, silent.url(), true)));
             assertThat(type("why\nput a 1\nexit\n")).isZero();
-            assertThat(screen()).contains("client_port_silent", "revision 7  index 12  term 3");
+            assertThat(screen()).contains("paused", "revision 7  index 12  term 3");
         }
     }
 

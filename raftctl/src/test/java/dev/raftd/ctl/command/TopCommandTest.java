@@ -6,9 +6,11 @@ import dev.raftd.ctl.client.FakeMember;
 import dev.raftd.ctl.client.Samples;
 import dev.raftd.ctl.client.UsageSamples;
 import dev.raftd.ctl.command.Ctl.Run;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TopCommandTest {
@@ -95,5 +97,27 @@ class TopCommandTest {
         String[] words = {"top", "--once", "--interval", "100ms"};
         assertThat(Ctl.at(member.url()).environment(Map.of("LANG", "C")).run(words).out()).matches("[\\n -~]+");
         assertThat(Ctl.at(member.url()).environment(Map.of("LANG", "C.UTF-8")).run(words).out()).containsPattern("[^\\n -~]");
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("gate")
+    void aSingleFrameWaitsForASlowMember() {
+        try (FakeMember slow = new FakeMember()) {
+            slow.on("GET /v1/members", Samples.members(Samples.member(1, slow.url(), true)))
+                    .slow("GET /v1/status", Duration.ofMillis(1_500), Samples.status(1, 1, 122, 122));
+            Run run = Ctl.at(slow.url()).realDeadlines().patient().run("top", "--view", "members", "-o", "json");
+            assertThat(run.out()).contains("StateLeader").doesNotContain("no answer");
+        }
+    }
+
+    @Test
+    void theLagIsUnknownWithoutTheLeader() {
+        try (FakeMember follower = new FakeMember()) {
+            follower.on("GET /v1/members", Samples.members(Samples.member(2, follower.url(), false)))
+                    .on("GET /v1/status", Samples.status(2, 1, 122, 100));
+            assertThat(Ctl.at(follower.url()).run("top", "--once", "--interval", "100ms", "--ascii").out())
+                    .containsPattern("\n +2 Follower +3 +- ");
+        }
     }
 }

@@ -9,6 +9,7 @@ import dev.raftd.ctl.client.FakeMember;
 import dev.raftd.ctl.client.Samples;
 import dev.raftd.ctl.command.Ctl.Run;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WhyCheckTest {
@@ -68,6 +69,19 @@ class WhyCheckTest {
         Run run = Ctl.at(FakeMember.closedUrl()).run("why", "--check");
         assertThat(run.status()).isEqualTo(2);
         assertThat(run.out()).startsWith("CRITICAL: unreachable: no endpoint answered: ");
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("soak-deadlines")
+    void aClusterWithoutEvidenceIsCriticalOnlyIfReadsFailToo() {
+        one.stall("GET /v1/why").text("GET /health", 200, "application/json", HEALTHY);
+        two.stall("GET /v1/why").stall("GET /health");
+        Run slow = Ctl.at(two.url(), one.url()).realDeadlines().run("why", "--check", "--timeout", "4s");
+        assertThat(slow.out()).startsWith("WARNING: slow: the cluster serves reads, but ");
+        assertThat(slow.status()).isEqualTo(1);
+        Run frozen = Ctl.at(two.url()).realDeadlines().run("why", "--check", "--timeout", "2s");
+        assertThat(frozen.out()).startsWith("CRITICAL: unreachable: no endpoint answered: ");
     }
 
     @Test

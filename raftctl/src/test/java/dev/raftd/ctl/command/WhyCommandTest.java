@@ -109,8 +109,11 @@ class WhyCommandTest {
     void statusDoesNotWaitForSilentMembersUntilTheTimeout() throws IOException {
         try (DroppingPort three = new DroppingPort()) {
             two.stall("GET /v1/why?index=0");
-            one.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, one.url(), true),
-                    Samples.member(2, two.url(), false), Samples.member(3, three.url(), false)));
+            Member[] members = {Samples.member(1, one.url(), true), Samples.member(2, two.url(), false),
+                    Samples.member(3, three.url(), false)};
+            // they fall silent just before the survey
+            one.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 1, 122, 122), members))
+                    .on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 1, 122, 122), 60_000, members));
             assertThat(Ctl.at(one.url(), two.url(), three.url()).realDeadlines().run("status", "--timeout", "30m").out()).contains(
                     "\n1   Leader ",
                     "member 2: " + two.url() + ": no answer", "member 3: " + three.url() + ": ");
@@ -138,6 +141,27 @@ class WhyCommandTest {
         assertThat(run.out()).contains("\n1   Leader ", "\n2   Follower ").doesNotContain("no answer");
     }
 
+    @Test
+    @Tag("full")
+    @Tag("gate")
+    void statusWaitsForASlowMemberThatTheOthersHearFrom() {
+        Member[] members = {Samples.member(1, one.url(), true), Samples.member(2, two.url(), false)};
+        one.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 1, 122, 122), members));
+        two.slow("GET /v1/why?index=0", Duration.ofSeconds(4), Samples.evidence(Samples.status(2, 1, 122, 122), members));
+        assertThat(Ctl.at(one.url()).realDeadlines().run("status", "--timeout", "30m").out()).contains("\n2   Follower ")
+                .doesNotContain("no answer");
+    }
+
+    @Test
+    void whatASilentMemberHasIsUnknown() {
+        one.on("GET /v1/why", Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, one.url(), true),
+                Samples.member(2, FakeMember.closedUrl(), false)));
+        assertThat(Ctl.at(one.url()).run("why", "50").out()).containsPattern("\n2 +unknown ").doesNotContain("not applied");
+        assertThat(Ctl.at(one.url()).run("why", "50", "-o", "json").out()).contains("{\"id\":2,\"has\":false,\"unknown\":true,");
+        assertThat(Ctl.at(one.url()).run("why", "--watches").out()).contains("the watches on member 2 are unknown");
+        assertThat(Ctl.at(one.url()).run("status").out()).containsPattern("watches \\d+ or more");
+    }
+
     /// The lock delays the request inside the client, like the class loading of a new JVM on a busy machine.
     @Test
     @Tag("full")
@@ -163,7 +187,7 @@ class WhyCommandTest {
     @Tag("soak-deadlines")
     void statusReportsHowLongItWaitedForASilentMember() {
         two.stall("GET /v1/why?index=0");
-        one.slow("GET /v1/why?index=0", Duration.ofMillis(700), Samples.evidence(Samples.status(1, 1, 122, 122),
+        one.slow("GET /v1/why?index=0", Duration.ofMillis(700), Samples.evidence(Samples.status(1, 1, 122, 122), 60_000,
                 Samples.member(1, one.url(), true), Samples.member(2, two.url(), false)));
         long startNanos = System.nanoTime();
         String out = Ctl.at(one.url()).realDeadlines().run("status").out();

@@ -123,7 +123,7 @@ class ControlsTest {
         frame = new Frame(List.of(MemberRow.unreachable(1, 3, "refused")));
         type("t");
         assertThat(state.mode()).isEqualTo(new Mode.Overview());
-        assertThat(state.message()).contains("there is no leader");
+        assertThat(state.message()).contains("no leader is known");
     }
 
     @Test

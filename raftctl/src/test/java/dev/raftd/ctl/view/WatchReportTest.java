@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class WatchReportTest {
     private static String printed(MemberWatches... members) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        new WatchReport(List.of(members)).print(new LineOutput(new PrintStream(bytes, false, StandardCharsets.UTF_8), false));
+        new WatchReport(List.of(members), List.of()).print(new LineOutput(new PrintStream(bytes, false, StandardCharsets.UTF_8), false));
         return bytes.toString(StandardCharsets.UTF_8);
     }
 

@@ -226,10 +226,13 @@ function entryState(index, log) {
 function drawCell(cell, index, member) {
     const {place, committed, applied} = entryState(index, member.status?.log);
     const term = place === 'stable' || place === 'unstable' ? member.terms.get(index) : undefined;
-    text(cell, term ?? (place === 'stable' || place === 'unstable' ? '·' : ''));
+    // A member that is away may have stored and applied more than it last reported.
+    const isUnknown = !member.isLive && !applied;
+    text(cell, term ?? (place === 'stable' || place === 'unstable' ? '·' : isUnknown ? '?' : ''));
     const colour = term === undefined ? '' : ` t${term % COLOURS}`;
     attribute(cell, 'class', `cell ${place}${committed ? ' committed' : ''}${applied ? ' applied' : ''}${colour}`);
-    attribute(cell, 'aria-label', describe(index, member.id, place, committed, applied, term));
+    attribute(cell, 'aria-label', isUnknown ? `The state of entry ${index} on member ${member.id} is unknown`
+        : describe(index, member.id, place, committed, applied, term));
 }
 
 function describe(index, id, place, committed, applied, term) {

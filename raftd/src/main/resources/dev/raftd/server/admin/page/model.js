@@ -266,7 +266,7 @@ export class Model extends EventTarget {
             return;
         }
         this.leader = newest;
-        this.#event('leader', newest ? `Member ${newest.id} is the leader in term ${newest.term}` : 'There is no leader', time);
+        this.#event('leader', newest ? `Member ${newest.id} is the leader in term ${newest.term}` : 'No leader is known', time);
     }
 
     /** Followers report a crashed leader until their election timeout expires. */
