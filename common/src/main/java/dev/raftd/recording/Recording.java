@@ -57,17 +57,19 @@ public final class Recording {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         all.write(first.bytes, 0, first.content.from);
         long last = -1;
+        boolean isWhole = ordered.getLast().isComplete;
         for (Recording file : ordered) {
             if (!file.header.equals(first.header) || file.firstSeq() <= last) {
                 throw new IllegalArgumentException(
                         "two recordings of " + MemberIds.member(file.origin().node())
                                 + " are from different runs or overlap");
             }
+            // a file that the next one continues needs no end frame
+            isWhole &= last < 0 || file.firstSeq() == last + 1;
             last = file.lastSeq();
             all.write(file.bytes, file.content.from, file.content.to - file.content.from);
         }
-        // a cut in an earlier file leaves a gap in the sequence numbers
-        if (ordered.getLast().isComplete) {
+        if (isWhole) {
             all.writeBytes(RecordingFormat.trailer(ordered.stream().mapToLong(Recording::eventCount).sum()));
         }
         return ordered.size() == 1 ? first : parse(all.toByteArray());

@@ -57,7 +57,7 @@ final class HistoryIT {
                     .allMatch(leader.get("/metrics").body()::contains));
             Path file = dir.resolve("bundle.zip");
             Dist.Result saved = Dist.run("raftctl", "bundle", "-o", file.toString(), "-e", leader.clientUrl);
-            assertThat(saved.status()).as(saved.err()).isZero();
+            assertThat(saved.status()).as("the killed member is missing: %s", saved).isEqualTo(8);
             try (FileSystem bundle = FileSystems.newFileSystem(file)) {
                 assertThat(bundle.getPath("member-" + leader.id, "log.txt")).content().contains("arguments:", "--peers");
                 assertThat(bundle.getPath("member-" + leader.id, "metrics.txt")).content().contains("raftd_leader_losses_total{reason=");

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Reads recording files.
 final class RecordingFiles {
@@ -54,26 +55,32 @@ final class RecordingFiles {
 
     /// Reports the events that are missing. The rest can still be examined, which matters most after a crash.
     ///
-    /// @return the exit status
+    /// @return the exit status; 0 if the files have everything that the members recorded
     static int reportMissingEvents(List<Recording> recordings, Invocation invocation) {
-        int status = ExitCode.OK;
         for (Recording recording : recordings) {
-            String subject = "the recording of " + MemberIds.member(recording.origin().node());
-            List<Problem> problems = new ArrayList<>();
-            if (recording.hasGap()) {
-                problems.add(Problem.of(0, "incomplete", subject + " has only " + recording.eventCount() + " of the events "
-                        + recording.firstSeq() + " to " + recording.lastSeq(), null,
-                        "add any file that is missing; a member also skips events that are too large, or that its disk cannot keep up with"));
+            Problem problem = missingEvents(recording);
+            if (problem != null) {
+                FailureMapper.print(problem, invocation.isJson(), invocation.session().err());
             }
-            if (!recording.isComplete()) {
-                problems.add(Problem.of(0, "incomplete", subject + " is cut off after event " + recording.lastSeq(), null,
-                        "that is normal if the member is still writing it, was killed, or runs release 0.6.0 or older; "
-                                + "otherwise, copy the file again"));
-            }
-            problems.forEach(problem -> FailureMapper.print(problem, invocation.isJson(), invocation.session().err()));
-            status = problems.isEmpty() ? status : ExitCode.INCOMPLETE;
         }
-        return status;
+        return recordings.stream().allMatch(Recording::isComplete) ? ExitCode.OK : ExitCode.INCOMPLETE;
+    }
+
+    private static @Nullable Problem missingEvents(Recording recording) {
+        String member = MemberIds.member(recording.origin().node());
+        String share = recording.eventCount() + " of the events " + recording.firstSeq() + " to " + recording.lastSeq();
+        if (!recording.isComplete()) {
+            String fault = recording.hasGap()
+                    ? " is cut off or lacks a file, and has only " + share
+                    : " is cut off after event " + recording.lastSeq();
+            return Problem.of(0, "incomplete", "the recording of " + member + fault, null,
+                    "a file also has no end if its member is still writing it, was killed, or runs release 0.6.0 or older; "
+                            + "otherwise, copy the files again");
+        }
+        return recording.hasGap()
+                ? Problem.of(0, "gap", member + " recorded only " + share + ", because the others were too large or came too fast", null,
+                        "a replay continues at the next checkpoint")
+                : null;
     }
 
     /// Joins the files of each member into one recording, ordered by member id. A member's files must come from a single run.

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "replay", description = {"Replays members' recordings, event by event, with raftctl's own Raft core.",
         "Compares each Ready with the recorded one and reports the first difference. Recordings from several "
                 + "members are merged so that every message is sent before it is received.",
-        "Also replays a recording that is cut off or has gaps, but reports that and exits with status 8.",
+        "Also replays a recording that is cut off or lacks a file, but reports that and exits with status 8.",
         "Reads commands from the terminal, or one per line from standard input; 'help' lists them."})
 final class ReplayCommand implements Callable<Integer> {
     private final Invocation invocation;

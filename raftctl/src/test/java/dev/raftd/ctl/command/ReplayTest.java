@@ -146,8 +146,23 @@ class ReplayTest {
 
         Files.write(file(1), Arrays.copyOf(bytes, frames.get(2)));
         Run gap = replay("", file(2).toString(), "--check");
-        assertThat(gap.err()).startsWith("raftctl: incomplete: the recording of member 1 has only ");
+        assertThat(gap.err()).startsWith("raftctl: incomplete: the recording of member 1 is cut off or lacks a file");
         assertThat(gap.status()).isEqualTo(ExitCode.INCOMPLETE);
+    }
+
+    @Test
+    void eventsThatTheMemberSkippedAreReportedButTheFileIsWhole() throws IOException, RecordingException {
+        byte[] bytes = GROUP.file(1);
+        List<Integer> frames = frameOffsets(bytes);
+        ByteArrayOutputStream skipping = new ByteArrayOutputStream();
+        skipping.write(bytes, 0, frames.get(2));
+        skipping.write(bytes, frames.get(3), frames.getLast() - frames.get(3));
+        skipping.writeBytes(RecordingFormat.trailer(Recording.parse(skipping.toByteArray()).eventCount()));
+        Files.write(file(1), skipping.toByteArray());
+
+        Run run = replay("", "--check");
+        assertThat(run.err()).startsWith("raftctl: gap: member 1 recorded only ");
+        assertThat(run.status()).isZero();
     }
 
     @Test
