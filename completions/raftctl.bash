@@ -912,7 +912,10 @@ function _picocli_raftctl_watch() {
     '--end')
       return
       ;;
-    '--from'|'--rev')
+    '--from')
+      return
+      ;;
+    '--rev')
       return
       ;;
     '--cacert')
@@ -1084,8 +1087,8 @@ function _picocli_raftctl_lock() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
-  local arg_opts="'--ttl' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local flag_opts="'--try' '-q' '--quiet' '--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--ttl' '--wait' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
@@ -1093,6 +1096,9 @@ function _picocli_raftctl_lock() {
 
   case ${prev_word} in
     '--ttl')
+      return
+      ;;
+    '--wait')
       return
       ;;
     '--cacert')
@@ -1144,8 +1150,8 @@ function _picocli_raftctl_elect() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
-  local arg_opts="'--ttl' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local flag_opts="'--try' '-q' '--quiet' '--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--ttl' '--wait' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
@@ -1153,6 +1159,9 @@ function _picocli_raftctl_elect() {
 
   case ${prev_word} in
     '--ttl')
+      return
+      ;;
+    '--wait')
       return
       ;;
     '--cacert')
@@ -1441,7 +1450,7 @@ function _picocli_raftctl_import() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--empty-values' '--insecure-skip-tls-verify' '-h' '--help'"
+  local flag_opts="'--empty-values' '--detach-ended-leases' '--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values

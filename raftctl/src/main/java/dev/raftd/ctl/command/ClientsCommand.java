@@ -1,5 +1,6 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.api.ClientsResponse;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.view.ClientsView;
 import java.util.concurrent.Callable;
@@ -31,6 +32,8 @@ final class ClientsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        return invocation.showNamed(invocation.cluster().clients(window.name()), prefixes ? ClientsView::prefixes : ClientsView::clients);
+        ClientsResponse load = invocation.cluster().clients(window.name());
+        invocation.showNamed(load, prefixes ? ClientsView::prefixes : ClientsView::clients);
+        return load.missing().isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
     }
 }

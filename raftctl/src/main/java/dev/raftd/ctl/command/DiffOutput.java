@@ -16,6 +16,7 @@ final class DiffOutput {
     private final boolean showsSecrets;
     private @Nullable Bytes previous;
     private @Nullable String error;
+    private long truncatedRevision;
 
     /// For the history of one key.
     DiffOutput(Invocation invocation, boolean showsSecrets) {
@@ -33,6 +34,7 @@ final class DiffOutput {
                     author == null ? null : Instant.ofEpochMilli(author.atMillis()), showsSecrets);
             invocation.show(diff, (shown, out) -> DiffView.print(shown, false, out));
             previous = change.value();
+            truncatedRevision = diff.isTruncated() ? diff.revision() : truncatedRevision;
             if (error == null && diff.error() != null) {
                 error = "at revision " + diff.revision() + ", " + diff.error();
             }
@@ -43,6 +45,10 @@ final class DiffOutput {
     void end() throws CommandException {
         if (error != null) {
             throw new CommandException(ExitCode.DAMAGED, "undecodable", error, "'raftctl get KEY --rev N --raw' prints its bytes");
+        }
+        if (truncatedRevision != 0) {
+            throw CommandException.incomplete("revision " + truncatedRevision + " has more differences than are shown",
+                    "compare the outputs of 'raftctl get KEY --rev N --decode yaml'");
         }
     }
 

@@ -85,7 +85,8 @@ final class GetCommand implements Callable<Integer> {
     @Option(names = "--decode", paramLabel = "json|yaml", description = "Print a Kubernetes object, or any JSON, as kubectl does.")
     private @Nullable String decode;
 
-    @Option(names = "--for-apply", description = "With --decode, omit the status and what Kubernetes assigns.")
+    @Option(names = "--for-apply", description = "With --decode, omit the status and what Kubernetes assigns, and leave finished Jobs "
+            + "and Pods out of a list. Use 'kubectl apply' for a deleted object, and 'kubectl replace' to undo a change.")
     private boolean forApply;
 
     @Mixin

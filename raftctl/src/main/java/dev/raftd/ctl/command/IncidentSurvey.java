@@ -26,7 +26,9 @@ final class IncidentSurvey {
         Cluster cluster = invocation.cluster();
         ClusterEvidence survey = new ClusterSurvey(cluster, 0).collect();
         List<IncidentsResponse> members = collect(cluster, survey, sinceMillis);
-        return invocation.showNamed(new IncidentReport(sinceMillis, members, silentMembers(survey, members)), IncidentsView::print);
+        List<Long> silent = silentMembers(survey, members);
+        invocation.showNamed(new IncidentReport(sinceMillis, members, silent), IncidentsView::print);
+        return silent.isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
     }
 
     static List<Long> silentMembers(ClusterEvidence survey, List<IncidentsResponse> members) {

@@ -62,7 +62,7 @@ final class LogCommand implements Callable<Integer> {
                 LogResponse last = new LogResponse(envelope.node(), envelope.log(), List.of(), pages.next());
                 json.end(new OverwrittenSurvey.WithOverwritten<>(last, overwritten(cluster, first, pages)));
             }
-            return ExitCode.OK;
+            return status(envelope.log());
         }
         LogView view = LogView.begin(envelope, invocation.named(invocation.out()));
         do {
@@ -70,12 +70,19 @@ final class LogCommand implements Callable<Integer> {
         } while (!invocation.out().isBroken() && pages.advance());
         // not on standard output, where programs read the table
         LineOutput notes = invocation.named(invocation.session().err());
-        Long lowest = from != null ? from : to;
-        if (lowest != null && lowest < envelope.log().firstIndex()) {
-            notes.message(Style.FAINT,
-                    "the log begins at index " + envelope.log().firstIndex() + "; a snapshot has replaced the earlier entries");
-        }
         OverwrittenSurvey.print(overwritten(cluster, first, pages), notes);
+        return status(envelope.log());
+    }
+
+    private int status(RaftLogStatus log) throws CommandException {
+        String start = "the log begins at index " + log.firstIndex() + "; a snapshot has replaced the earlier entries";
+        if ((from != null && from > 1 && from < log.firstIndex()) || (to != null && to > 0 && to < log.firstIndex())) {
+            throw CommandException.incomplete(start, "'raftctl history KEY' may still have their changes");
+        }
+        // --from 1 asks for the whole log, wherever that begins
+        if (from != null && from < log.firstIndex() && !invocation.isJson()) {
+            invocation.session().err().message(Style.FAINT, start);
+        }
         return ExitCode.OK;
     }
 

@@ -33,7 +33,9 @@ class ClientsCommandTest {
     @Test
     void showsTheClientsWithOneRequest() {
         member.on("GET /v1/clients?window=minute", UsageSamples.clients());
-        assertThat(ctl.run("clients").out()).isEqualTo("""
+        Ctl.Run run = ctl.run("clients");
+        assertThat(run.status()).as("member 3 is missing").isEqualTo(ExitCode.INCOMPLETE);
+        assertThat(run.out()).isEqualTo("""
                 last 60 s on members 1 and 2: 1001 requests/s, 12 errors, 85000 open watches
                 member 3 did not answer, or runs an earlier release; its requests are missing
                 counts are approximate: a share may be up to 2 percentage points too low

@@ -451,6 +451,8 @@ class CommandsTest {
         Run run = run("log", "--from", "1", "--to", "3");
         assertThat(run.status()).isZero();
         assertThat(run.err()).contains("the log begins at index 2");
+        member.on("GET /v1/log?from=1&to=1", entries(2, 1));
+        assertThat(run("log", "--from", "1", "--to", "1").status()).isEqualTo(ExitCode.INCOMPLETE);
     }
 
     @Test

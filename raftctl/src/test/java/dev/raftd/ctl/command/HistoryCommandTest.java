@@ -3,8 +3,8 @@ package dev.raftd.ctl.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
-import dev.raftd.api.ChangeAuthors;
 import dev.raftd.api.ChangeAuthors.ChangeAuthor;
+import dev.raftd.api.ChangeAuthors;
 import dev.raftd.api.ClientId;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.HistoryResponse;
@@ -22,6 +22,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -113,6 +114,18 @@ class HistoryCommandTest {
         assertThat(run.status()).isEqualTo(8);
         assertThat(run.out()).contains("50").doesNotEndWith("]}\n");
         assertThat(run.err()).contains("incomplete", "the changes before revision 50 may be missing");
+    }
+
+    @Test
+    void aDiffThatIsCutIsIncomplete() {
+        List<KeyChange> changes = IntStream.of(1, 2).mapToObj(version -> new KeyChange(KEY,
+                Bytes.utf8(
+                        IntStream.range(0, 10_001).mapToObj(i -> "\"f" + i + "\":" + version).collect(Collectors.joining(",", "{", "}"))),
+                version, version, null, null)).toList();
+        member.on("GET /v1/history?key=wide&oldest=true", new HistoryResponse(9, changes));
+        Run run = ctl.run("history", "wide", "--diff");
+        assertThat(run.status()).isEqualTo(ExitCode.INCOMPLETE);
+        assertThat(run.err()).contains("revision 2 has more differences");
     }
 
     @Test

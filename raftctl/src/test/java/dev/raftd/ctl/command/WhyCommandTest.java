@@ -233,7 +233,9 @@ class WhyCommandTest {
     void incidentsNameTheMembersThatDidNotAnswer() {
         one.on("GET /v1/why?index=0", evidence(1, FakeMember.closedUrl(), 120)).on("GET /v1/incidents",
                 new IncidentsResponse(1, List.of(), List.of()));
-        assertThat(Ctl.at(one.url()).run("history").out()).startsWith("no incidents since ")
+        Ctl.Run run = Ctl.at(one.url()).run("history");
+        assertThat(run.status()).isEqualTo(ExitCode.INCOMPLETE);
+        assertThat(run.out()).startsWith("no incidents since ")
                 .endsWith("\nmember 2 did not answer; its incidents are missing\nmember 3 did not answer; its incidents are missing\n");
     }
 
