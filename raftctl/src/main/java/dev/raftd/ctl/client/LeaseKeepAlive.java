@@ -42,7 +42,7 @@ public final class LeaseKeepAlive implements AutoCloseable {
         this.lease = lease;
         this.listener = listener;
         listener.renewed(lease, grantedNanos + safeNanos());
-        Thread.ofVirtual().name("lease-renewal").start(() -> renew(grantedNanos));
+        Thread.ofPlatform().daemon().name("lease-renewal").start(() -> renew(grantedNanos));
     }
 
     public static LeaseKeepAlive grant(Cluster cluster, long ttlSeconds, Listener listener) throws RequestException {

@@ -106,7 +106,8 @@ public record LockQueue(Cluster cluster, Bytes name) {
     ///
     /// @return ends the watch with [Cluster#cancel]
     public Runnable onDeletion(Place own, Runnable action) {
-        Thread watcher = Thread.ofVirtual().name("lock-key").start(() -> {
+        // the pollers of a virtual thread would delay the end of the process by 300 ms
+        Thread watcher = Thread.ofPlatform().daemon().name("lock-key").start(() -> {
             while (true) {
                 try {
                     OptionalLong revision = own.confirm(cluster);
