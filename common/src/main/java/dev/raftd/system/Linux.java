@@ -32,6 +32,12 @@ final class Linux implements OperatingSystem {
         }
     }
 
+    /// After the name come the state, the parent, the group, the session, the terminal, and the terminal's foreground group.
+    @Override
+    public boolean isInForeground() {
+        return kernelFile("/proc/self/stat").matches("(?s).*\\) \\S \\d+ (\\d+) \\d+ \\d+ \\1 [^)]*");
+    }
+
     @Override
     public Object attribute(int descriptor, String name) throws IOException {
         return Files.getAttribute(Path.of(DESCRIPTORS, Integer.toString(descriptor)), "unix:" + name);

@@ -15,6 +15,9 @@ public sealed interface OperatingSystem permits Linux, OtherUnix {
     /// Whether standard output is a terminal. Unlike `System.console()`, this does not depend on standard input.
     boolean isOutputTerminal();
 
+    /// Whether this process is known to be in the group that gets the Ctrl-C of a terminal.
+    boolean isInForeground();
+
     /// The value of a `unix:` attribute of an open file of this process, such as `ino`.
     Object attribute(int descriptor, String name) throws IOException;
 

@@ -30,6 +30,11 @@ final class OtherUnix implements OperatingSystem {
     }
 
     @Override
+    public boolean isInForeground() {
+        return System.console() != null;
+    }
+
+    @Override
     public Object attribute(int descriptor, String name) throws IOException {
         return Files.getAttribute(Path.of("/dev/fd/" + descriptor), "unix:" + name);
     }

@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `raftctl lock` with real jobs. All processes of a job share the kernel's lock on the file `busy`, which shows when the last has ended.
-@Tag("soak-commands")
 final class LockIT {
     /// Survives SIGTERM, and works until its file is deleted.
     private static final String WORK = "trap 'echo >terminated' TERM; flock 9; echo >started; while [ -e work ]; do sleep 0.05; done";
@@ -117,7 +116,7 @@ final class LockIT {
                 DAEMON + (system.equals("Linux") ? "" : " while [ ! -e leave ]; do sleep 0.05; done;") + " exit 3", "--ttl", "600");
                 BackgroundProcess second = successor()) {
             Files.createFile(dir.resolve("leave"));
-            first.awaitErr("sh has exited, but the lock " + name + " is held until its processes end: ");
+            first.awaitErr("waiting for the processes that sh has started: ");
             assertThat(clients()).isEqualTo(2);
             endTheJob();
 
@@ -134,7 +133,7 @@ final class LockIT {
         try (BackgroundProcess first = holder(script, "--ttl", "600"); BackgroundProcess second = successor()) {
             first.signal(signal);
             cluster.await("SIGTERM", () -> Files.exists(dir.resolve("terminated")));
-            first.awaitErr("is held until its processes end");
+            first.awaitErr("waiting for the processes");
             endTheJob();
 
             assertThat(first.status()).isEqualTo(143);
@@ -163,9 +162,10 @@ final class LockIT {
 
     @Tag("gate")
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theHolderNoticesThatItsKeyIsGone(boolean revoke) throws Exception {
+    @CsvSource({"false, CONT", "true, CONT", "false, STOP"})
+    void theHolderNoticesThatItsKeyIsGone(boolean revoke, String signalToGuard) throws Exception {
         try (BackgroundProcess first = holder(WRAPPER, "--ttl", "6000")) {
+            Dist.run("", List.of("kill", "-" + signalToGuard, Long.toString(first.handle().children().findFirst().orElseThrow().pid())));
             String lease = Long.toHexString(holdersKey().lease());
             member.delete(revoke ? "/v1/leases/" + lease : "/v1/kv/" + name + "/" + lease);
 
@@ -175,6 +175,31 @@ final class LockIT {
         }
     }
 
+    /// The job's cleanup would not survive SIGTERM.
+    @Tag("soak-commands")
+    @Test
+    void ctrlCOnATerminalLetsTheJobCleanUp() throws Exception {
+        Files.writeString(dir.resolve("job"), """
+                trap 'echo >interrupted; sh -c "while [ -e work ]; do sleep 0.05; done" && exit 5' INT
+                echo >started; while :; do sleep 0.05; done
+                """);
+        Process terminal = new ProcessBuilder("env", "--default-signal=INT", "script", "-qec",
+                "exec " + String.join(" ", raftctl("-e", member.clientUrl, "lock", "--ttl", "600", name, "--", "sh", "job")), "/dev/null")
+                .directory(dir.toFile()).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+        try {
+            cluster.await("the job", () -> Files.exists(dir.resolve("started")));
+            terminal.outputWriter().append('\3').flush();
+            cluster.await("SIGINT", () -> Files.exists(dir.resolve("interrupted")));
+            assertThat(run("lock", "--try", name, "--", "true").status()).isEqualTo(75);
+            endTheJob();
+
+            assertThat(terminal.waitFor()).isEqualTo(5);
+        } finally {
+            terminal.destroy();
+        }
+    }
+
+    @Tag("soak-commands")
     @Test
     void aChangeOfItsKeyOrACompactionDoesNotDisturbTheHolder() throws Exception {
         try (BackgroundProcess first = holder(WRAPPER, "--ttl", "600")) {
@@ -256,6 +281,7 @@ final class LockIT {
         assertThat(run("why", "--lock", name).out()).contains(name + "/" + key, "ago by 127.0.0.1");
     }
 
+    @Tag("soak-commands")
     @Test
     void theCommandGetsItsOwnEnvironmentAndAnErrorReleasesTheLock() throws Exception {
         String list = "env | grep -v '^RAFTCTL_TOKEN=' | sort";

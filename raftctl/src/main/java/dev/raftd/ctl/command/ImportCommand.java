@@ -3,6 +3,7 @@ package dev.raftd.ctl.command;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.KeyValue;
+import dev.raftd.api.Problem;
 import dev.raftd.api.TxnRequest.TxnOperation;
 import dev.raftd.api.TxnRequest;
 import dev.raftd.api.TxnResponse;
@@ -19,9 +20,13 @@ import dev.raftd.text.InvalidTextException;
 import dev.raftd.text.TextInput;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -34,11 +39,12 @@ import picocli.CommandLine.Parameters;
         "Can be repeated safely, for example after an error. Keys that already have the right value are not written again."}, footer = {"",
                 "Leases are granted again with the same id and TTL. If no client renews a lease,",
                 "it expires and its keys are deleted. A lease without a TTL in the file cannot",
-                "be granted. If it does not exist, its keys are skipped, and the status is 8.",
+                "be granted. If it does not exist, its keys are skipped. A key that now has",
+                "another lease, such as a held lock, is kept. In both cases, the status is 8.",
                 "",
                 "Example: raftctl import config.jsonl"})
 final class ImportCommand implements Callable<Integer> {
-    /// A transaction is limited to 128 operations and 1.5 MiB. The request contains each value twice, and JSON needs up to six bytes
+    /// A transaction is limited to 128 operations and 1.5 MiB. The request has each value twice and each key five times, and JSON needs up to six bytes
     /// for each byte of a value.
     private static final int BATCH_KEYS = 100;
     private static final int BATCH_BYTES = 96 << 10;
@@ -49,6 +55,8 @@ final class ImportCommand implements Callable<Integer> {
     private int batchBytes;
     private long written;
     private long unchanged;
+    private long kept;
+    private Bytes lastKept = Bytes.EMPTY;
     private long skipped;
     private Bytes lastSkipped = Bytes.EMPTY;
     private long revision;
@@ -66,7 +74,7 @@ final class ImportCommand implements Callable<Integer> {
         this.invocation = invocation;
     }
 
-    private record ImportSummary(long written, long unchanged, long skipped, long leases, long revision) {}
+    private record ImportSummary(long written, long unchanged, long skipped, long kept, long leases, long revision) {}
 
     @Override
     public Integer call() throws CommandException, RequestException {
@@ -92,22 +100,30 @@ final class ImportCommand implements Callable<Integer> {
             throw FileDownload.ioError("cannot read " + source, e);
         }
         reader.warnings().forEach(warning -> invocation.session().err().message("raftctl: warning: " + warning));
-        invocation.show(new ImportSummary(written, unchanged, skipped, grantedLeases.size(), revision),
+        invocation.show(new ImportSummary(written, unchanged, skipped, kept, grantedLeases.size(), revision),
                 (done, out) -> out.line(
                         "wrote " + done.written + " keys, " + done.unchanged + " were unchanged  revision " + done.revision));
+        List<CommandException> gaps = new ArrayList<>();
         if (skipped > 0) {
-            throw new CommandException(ExitCode.INCOMPLETE, "keys_skipped",
+            gaps.add(CommandException.incomplete(
                     skipped + " keys, such as " + Printable.word(lastSkipped)
                             + ", were not written: their lease has ended, so they may stand "
                             + "for a lock or a service that is gone",
-                    "to write them as keys that never expire, import again with --detach-ended-leases");
+                    "to write them as keys that never expire, import again with --detach-ended-leases"));
         }
-        if (reader.keysWithFlags() > 0) {
-            throw new CommandException(ExitCode.INCOMPLETE, "flags_dropped",
-                    reader.keysWithFlags() + " keys were written without Consul's flags, because keys have no such field",
-                    "if your programs need the flags, put them into the values");
+        if (kept > 0) {
+            gaps.add(CommandException.incomplete(
+                    kept + " keys, such as " + Printable.word(lastKept) + ", were not written: they now belong to another lease",
+                    "to replace them, stop the programs that hold them, and import again once their leases have ended"));
         }
-        return ExitCode.OK;
+        if (reader.keysWithConsulFields() > 0) {
+            gaps.add(CommandException.incomplete(
+                    reader.keysWithConsulFields() + " keys were written without Consul's flags or session, because keys have no such field",
+                    "put flags that you need into the values, and delete the keys that stood for locks"));
+        }
+        gaps.forEach(gap -> FailureMapper.print(Problem.of(0, gap.code(), gap.sentence(), null, gap.next()), invocation.isJson(),
+                invocation.session().err()));
+        return gaps.isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
     }
 
     /// Whether a key can have this lease without granting it. An earlier line may have its TTL, and still wait in the batch.
@@ -123,7 +139,7 @@ final class ImportCommand implements Callable<Integer> {
     }
 
     private void add(Cluster cluster, ExportedKey line) throws RequestException {
-        int bytes = line.key().size() + line.value().size();
+        int bytes = 3 * line.key().size() + line.value().size();
         if (bytes > BATCH_BYTES) {
             flush(cluster);
             writeAlone(cluster, line);
@@ -141,12 +157,26 @@ final class ImportCommand implements Callable<Integer> {
             return;
         }
         TxnResponse done = retryIfLeaseEnded(() -> putBatch(cluster));
-        long same = done.results().stream().filter(result -> result.txn() != null && result.txn().succeeded()).count();
-        unchanged += same;
-        written += batch.size() - same;
+        Iterator<Bytes> keys = batch.keySet().iterator();
+        for (TxnResponse.OperationOutput result : done.results()) {
+            Bytes key = keys.next();
+            var ifSame = Objects.requireNonNull(result.txn());
+            if (ifSame.succeeded()) {
+                unchanged++;
+            } else if (Objects.requireNonNull(ifSame.results().getFirst().txn()).succeeded()) {
+                keep(key);
+            } else {
+                written++;
+            }
+        }
         revision = done.revision();
         batch.clear();
         batchBytes = 0;
+    }
+
+    private void keep(Bytes key) {
+        kept++;
+        lastKept = key;
     }
 
     /// Writes a value that is too large for a transaction.
@@ -156,6 +186,11 @@ final class ImportCommand implements Callable<Integer> {
         if (existing != null && existing.key().equals(line.key()) && existing.value().equals(line.value())
                 && Long.toHexString(existing.lease()).equals(lease)) {
             unchanged++;
+            return;
+        }
+        if (existing != null && existing.key().equals(line.key()) && existing.lease() != 0
+                && existing.lease() != KvOperation.leaseId(lease)) {
+            keep(line.key());
             return;
         }
         revision = retryIfLeaseEnded(() -> {

@@ -55,7 +55,7 @@ final class ImportReader {
     private final boolean allowsNoValues;
     private boolean hasSeenValue;
     private int line;
-    private long keysWithFlags;
+    private long keysWithConsulFields;
 
     /// @param allowsNoValues whether to accept an export of etcdctl in which no key has a value
     ImportReader(boolean allowsNoValues, KeyConsumer consumer) {
@@ -67,9 +67,9 @@ final class ImportReader {
         return List.copyOf(warnings);
     }
 
-    /// The number of keys whose flags in Consul are not 0.
-    long keysWithFlags() {
-        return keysWithFlags;
+    /// The number of keys that have flags or a session in Consul.
+    long keysWithConsulFields() {
+        return keysWithConsulFields;
     }
 
     void read(TextInput input) throws IOException, MalformedExportException, RequestException {
@@ -202,11 +202,8 @@ final class ImportReader {
         if (!record.path(key).isTextual() || !record.has(value)) {
             throw malformed("looks like a key of Consul, but lacks \"" + key + "\" or \"" + value + "\"");
         }
-        if (!record.path(flags).asText("0").equals("0")) {
-            keysWithFlags++;
-        }
-        if (!record.path("Session").asText("").isEmpty()) {
-            warnings.add("keys that a Consul session holds were imported without it and will not expire");
+        if (!record.path(flags).asText("0").equals("0") || !record.path("Session").asText("").isEmpty()) {
+            keysWithConsulFields++;
         }
         consumer.accept(checked(new ExportedKey(Bytes.utf8(record.path(key).asText()), base64(record, value), null, null)));
     }

@@ -51,7 +51,8 @@ final class LockHolder implements LeaseKeepAlive.Listener {
     private record OwnedLock(String what, String name, long token, String lease) {}
 
     private enum Stop {
-        SIGNAL,
+        INTERRUPT,
+        TERMINATION,
         OUT_OF_PATIENCE,
         DELETED,
         NOT_RENEWED
@@ -81,10 +82,9 @@ final class LockHolder implements LeaseKeepAlive.Listener {
     }
 
     private int run() throws CommandException, RequestException, IOException {
-        Runnable onSignal = () -> stop(Stop.SIGNAL);
         try (LeaseKeepAlive lease = LeaseKeepAlive.grant(cluster, request.options.ttlSeconds, this);
-                Registration _ = invocation.session().interrupts().on(onSignal);
-                Registration _ = invocation.session().isShell() ? () -> {} : Interrupts.onTermination(onSignal)) {
+                Registration _ = invocation.session().interrupts().on(() -> stop(Stop.INTERRUPT));
+                Registration _ = invocation.session().isShell() ? () -> {} : Interrupts.onTermination(() -> stop(Stop.TERMINATION))) {
             try {
                 LockQueue.Place own = acquire(lease);
                 return own == null ? refuse() : hold(own, lease);
@@ -111,6 +111,8 @@ final class LockHolder implements LeaseKeepAlive.Listener {
             return;
         } else if (job != null && isLoss) {
             job.kill(); // the next client may be starting already
+        } else if (job != null && reason == Stop.INTERRUPT) {
+            job.interrupt();
         } else if (job != null) {
             job.terminate();
         }
@@ -154,7 +156,7 @@ final class LockHolder implements LeaseKeepAlive.Listener {
             return switch (end.getNow(null)) {
                 case null -> place;
                 case OUT_OF_PATIENCE -> null;
-                case SIGNAL ->
+                case INTERRUPT, TERMINATION ->
                     throw new CommandException(ExitCode.INTERRUPTED, "interrupted", "the wait for " + subject() + " was cancelled",
                             "run the command again");
                 case DELETED, NOT_RENEWED -> throw loss("the place in the queue for " + subject(), lease);
@@ -219,7 +221,7 @@ final class LockHolder implements LeaseKeepAlive.Listener {
         environment.put("RAFTCTL_TOKEN", Long.toString(token));
         String program = request.command.getFirst();
         return switch (guarded.run(request.command, environment, remaining -> notice(
-                program + " has exited, but " + subject() + " is held until its processes end: " + String.join(", ", remaining)))) {
+                "waiting for the processes that " + program + " has started: " + String.join(", ", remaining)))) {
             case Job.End.Exited(int status) -> status;
             case Job.End.Expired _ -> throw loss(subject(), lease);
             case Job.End.NotStarted(String reason) -> throw ChildProcess.notRun(program, reason);

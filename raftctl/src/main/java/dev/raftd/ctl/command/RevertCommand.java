@@ -240,7 +240,7 @@ final class RevertCommand implements Callable<Integer> {
         if (dryRun || plan.size() == plan.writes()) {
             return ExitCode.OK;
         }
-        FailureMapper.print(Problem.of(0, "keys_skipped", "the revert is incomplete" + leftOut(plan), null,
+        FailureMapper.print(Problem.of(0, "incomplete", "not all keys were reverted" + leftOut(plan), null,
                 "for a list of these keys, run: " + command().forPrompt(words(true))), invocation.isJson(), invocation.session().err());
         return ExitCode.INCOMPLETE;
     }

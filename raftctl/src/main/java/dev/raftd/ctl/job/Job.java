@@ -24,8 +24,11 @@ import org.jspecify.annotations.Nullable;
 /// A command and all processes that it starts. Create it early, so that its guard starts while the lock is acquired.
 public final class Job implements AutoCloseable {
     private static final int ACCEPT_MILLIS = 100;
+    private static final int GUARD_PATIENCE_MILLIS = 200;
     private static final int SECRET_MILLIS = 10_000;
     private static final long KILL_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    /// A process of another user does not get the signal.
+    private static final int KILL_ROUNDS_BEFORE_REPORT = 100;
     /// The guard is small and mostly idle. It shares the job's output, so it must not log there.
     private static final List<String> JAVA_OPTIONS = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx128m", "-XX:-UsePerfData",
             "-Xlog:disable", "-XX:ErrorFile=/dev/null", "--enable-native-access=ALL-UNNAMED");
@@ -88,10 +91,24 @@ public final class Job implements AutoCloseable {
         send(Kind.TERMINATE, List.of());
     }
 
+    /// For SIGINT. The job gets a terminal's Ctrl-C itself, and SIGTERM would end its cleanup, so only a repeated one is forwarded.
+    public synchronized void interrupt() {
+        send(!isTerminated && OperatingSystem.CURRENT.isInForeground() ? Kind.INTERRUPTED : Kind.TERMINATE, List.of());
+        isTerminated = true;
+    }
+
     /// Sends SIGKILL to all processes, or prevents their start.
     public synchronized void kill() {
         setDeadline(System.nanoTime(), System.nanoTime());
         isKilled = true;
+        // the guard may be suspended
+        CompletableFuture.delayedExecutor(GUARD_PATIENCE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run).execute(this::takeOver);
+    }
+
+    private synchronized void takeOver() {
+        if (channel != null && guard.isAlive()) {
+            tree.join().kill();
+        }
     }
 
     private synchronized void send(Kind kind, List<?> words) {
@@ -102,7 +119,7 @@ public final class Job implements AutoCloseable {
 
     /// Starts the command, and waits until all its processes have ended.
     ///
-    /// @param onRemaining receives the processes that still run a second after the command has exited
+    /// @param onRemaining receives the processes that still run a second after the command has exited or was killed
     public End run(List<String> command, Map<String, String> environment, Consumer<List<String>> onRemaining) throws IOException {
         JobChannel connected = accept();
         ProcessTree processes = tree.join();
@@ -124,12 +141,17 @@ public final class Job implements AutoCloseable {
             }
             onRemaining.accept(report.words());
         }
-        while (!processes.processes().isEmpty()) {
+        for (int round = 0; !processes.processes().isEmpty(); round++) {
+            if (round == KILL_ROUNDS_BEFORE_REPORT) {
+                onRemaining.accept(processes.names());
+            }
             processes.kill();
             LockSupport.parkNanos(KILL_ROUND_NANOS);
             processes.processes().forEach(process -> Libc.reap(process.pid()));
         }
-        return new End.Unguarded();
+        synchronized (this) {
+            return isKilled ? new End.Expired() : new End.Unguarded();
+        }
     }
 
     private JobChannel accept() throws IOException {

@@ -26,6 +26,8 @@ final class JobChannel {
         START,
         /// To the guard: send SIGTERM now.
         TERMINATE,
+        /// To the guard: the terminal has sent the job SIGINT.
+        INTERRUPTED,
         /// To raftctl: why the command did not start.
         NOT_STARTED,
         /// To raftctl: the processes that remain after the command has exited.

@@ -3,7 +3,6 @@ package dev.raftd.ctl.job;
 import dev.raftd.ctl.job.JobChannel.Frame;
 import dev.raftd.ctl.job.JobChannel.Kind;
 import dev.raftd.system.OperatingSystem;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -43,6 +42,14 @@ public final class JobGuard {
 
     /// @param args raftctl's port
     public static void main(String[] args) {
+        // raftctl ends the job if this process dies, but not if only one of its threads does
+        Thread.setDefaultUncaughtExceptionHandler((_, e) -> {
+            try {
+                System.err.println("raftctl: the guard of the command has failed: " + e);
+            } finally {
+                Runtime.getRuntime().halt(1);
+            }
+        });
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             // A service manager signals all processes. A hook that never ends keeps this one alive, and the job does not inherit it.
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
@@ -58,11 +65,8 @@ public final class JobGuard {
             new JobGuard(new JobChannel(socket), tree).run();
         } catch (IOException | InterruptedException e) {
             // raftctl has given up, or reports the end of this process
-        } catch (RuntimeException | Error e) {
-            System.err.println("raftctl: the guard of the command has failed: " + e);
-        } finally {
-            Runtime.getRuntime().halt(0);
         }
+        Runtime.getRuntime().halt(0);
     }
 
     private void run() throws InterruptedException {
@@ -71,7 +75,7 @@ public final class JobGuard {
                 case DEADLINE -> setDeadline(order.number(0), order.number(1));
                 case ENVIRONMENT -> setEnvironment(order.words());
                 case START -> start(order.words());
-                case TERMINATE, NOT_STARTED, REMAINING, ENDED -> {
+                case TERMINATE, INTERRUPTED, NOT_STARTED, REMAINING, ENDED -> {
                     // no job runs
                 }
             }
@@ -125,7 +129,7 @@ public final class JobGuard {
             if (order.kind() == Kind.DEADLINE) {
                 setDeadline(order.number(0), order.number(1));
             } else {
-                terminate(process);
+                onSignal(process, order.kind());
             }
         }
         synchronized (this) {
@@ -134,9 +138,11 @@ public final class JobGuard {
         }
     }
 
-    private synchronized void terminate(Process process) {
+    private synchronized void onSignal(Process process, Kind kind) {
         isCutShort |= !process.isAlive();
-        tree.terminate();
+        if (kind == Kind.TERMINATE) {
+            tree.terminate();
+        }
     }
 
     private synchronized void enforceDeadline(Process process) {
@@ -157,7 +163,7 @@ public final class JobGuard {
                 aliveNanos = nowNanos;
             } else if (!hasReported && nowNanos - aliveNanos >= REPORT_AFTER_NANOS) {
                 hasReported = true;
-                channel.send(Kind.REMAINING, tree.processes().stream().map(JobGuard::describe).toList());
+                channel.send(Kind.REMAINING, tree.names());
             }
             try {
                 wait(TICK_MILLIS);
@@ -165,10 +171,6 @@ public final class JobGuard {
                 throw new IllegalStateException(e);
             }
         }
-    }
-
-    private static String describe(ProcessHandle process) {
-        return process.pid() + process.info().command().map(path -> " (" + new File(path).getName() + ")").orElse("");
     }
 
     /// Removes each process of the job as it exits, as init would, and returns the command's status once none is left.

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.job;
 
+import java.io.File;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,6 +36,13 @@ final class ProcessTree {
         }
         seen = List.copyOf(all);
         return seen;
+    }
+
+    /// For example, `812 (rsync)`.
+    List<String> names() {
+        return processes().stream()
+                .map(process -> process.pid() + process.info().command().map(path -> " (" + new File(path).getName() + ")").orElse(""))
+                .toList();
     }
 
     /// Sends SIGTERM to all.

@@ -301,9 +301,16 @@ class CommandsTest {
     @ParameterizedTest
     @ValueSource(strings = {"watch config -- systemctl reload app", "watch -- config", "watch -- -config",
             "watch --prefix -- -config reload",
-            "lock -- backup", "lock backup -- ./backup.sh", "elect db 10.0.0.7 -- ./serve.sh", "elect -- db"})
+            "lock -- backup", "lock backup -q true", "lock backup --ttl 5", "lock backup -- ./backup.sh", "elect db 10.0.0.7 -- ./serve.sh",
+            "elect -- db"})
     void parametersCanFollowTheSeparator(String line) {
         assertThat(run(line.split(" ")).err()).as("asks the cluster").doesNotContain("raftctl: usage:").contains("not_found");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lock job grep -q x", "lock job compose up --wait 5", "elect db me serve --try"})
+    void anOptionOfTheCommandIsNotTakenForRaftctls(String line) {
+        assertThat(run(line.split(" ")).err()).contains("put -- before the command");
     }
 
     @Test

@@ -225,10 +225,27 @@ class InputFilesIT {
         Run detached = leased.run("import", "--detach-ended-leases");
         Run flags = ctl().input("[{\"key\":\"l\",\"flags\":42,\"value\":\"dg==\"}]").run("import");
 
-        assertThat(skipped.err()).contains("keys_skipped: 1 keys, such as k,", "--limit");
-        assertThat(flags.err()).contains("flags_dropped");
+        assertThat(skipped.err()).contains("incomplete: 1 keys, such as k,", "--limit");
+        assertThat(flags.err()).contains("without Consul's flags");
         assertThat(List.of(skipped, detached, flags)).extracting(Run::status).containsExactly(8, 0, 8);
         assertThat(List.of(detached, flags)).allMatch(run -> run.out().startsWith("wrote 1 keys"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 200_000})
+    void importTakesNoKeyFromAnotherLease(int size) {
+        String lease = ctl().run("lease", "grant", "600").out().split(" ", -1)[1];
+        ctl().run("put", "held", "me", "--lease", lease);
+        ctl().run("put", "renamed", "old", "--lease", lease);
+        ctl().run("put", "free", "old");
+        String line = "{\"key\":\"%s\",\"value\":\"" + "x".repeat(size) + "\",\"lease\":\"%s\",\"ttlSeconds\":600}\n";
+
+        Run run = ctl().input(line.formatted("held", "77") + line.formatted("renamed", lease) + line.formatted("free", "77")).run("import");
+
+        assertThat(run.status()).isEqualTo(8);
+        assertThat(run.out()).startsWith("wrote 2 keys");
+        assertThat(run.err()).contains("1 keys, such as held,");
+        assertThat(ctl().run("get", "held").out()).isEqualTo("me\n");
     }
 
     @Test
