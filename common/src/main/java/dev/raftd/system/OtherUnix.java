@@ -31,7 +31,7 @@ final class OtherUnix implements OperatingSystem {
 
     @Override
     public boolean isInForeground() {
-        return System.console() != null;
+        return isOutputTerminal();
     }
 
     @Override

@@ -163,7 +163,7 @@ final class CompetingLocksIT {
         clients.remove(holder);
         for (Client client : List.copyOf(clients)) {
             if (!client.process.handle().isAlive()) {
-                assertThat(client.process.status()).as("a stall can cost a waiter its place: %s", client.process.err()).isIn(0, 7);
+                assertThat(client.process.status()).as("a stall can cost a waiter its place: %s", client.process.err()).isIn(0, 1);
                 client.close();
                 clients.remove(client);
             }

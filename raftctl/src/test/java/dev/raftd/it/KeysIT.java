@@ -186,6 +186,17 @@ final class KeysIT {
     }
 
     @Test
+    @Tag("soak-commands")
+    void aTerminatedWatchEndsItsCommandAndSaysWhereToContinue() throws Exception {
+        String revision = out("put", "slow", "v").split(" ")[1];
+        try (BackgroundProcess watch = start("watch", "--from", "1", "slow", "--", "sh", "-c", "cat; exec sleep 1000").awaitOut("v")) {
+            watch.signal("TERM");
+            assertThat(watch.status()).isEqualTo(143);
+            assertThat(watch.err()).contains("continue with --from " + revision);
+        }
+    }
+
+    @Test
     @Tag("full")
     @Tag("soak-commands")
     void leaseIsKeptAliveUntilItIsRevoked() throws Exception {

@@ -236,6 +236,7 @@ final class LockIT {
             assertThat(second.status()).isZero();
             first.signal("CONT");
             assertThat(first.status()).isEqualTo(7);
+            assertThat(first.err()).contains("could not be renewed");
             assertThat(dir.resolve("terminated")).as("SIGTERM comes first").exists();
             assertThat(dir.resolve("continued")).doesNotExist();
         }
@@ -276,7 +277,9 @@ final class LockIT {
         member.post("/v1/txn", "{\"then\":[{\"put\":\"" + name + "/" + key + "\",\"value\":\"first\""
                 + (lease == 0 ? "" : ",\"lease\":\"" + Long.toHexString(lease) + "\"") + "}]}");
 
-        assertThat(run("lock", "--try", name).status()).isEqualTo(75);
+        Result tried = run("lock", "--try", "--quiet", name);
+        assertThat(tried.status()).isEqualTo(75);
+        assertThat(tried.err().contains("has no lease")).isEqualTo(lease == 0);
         assertThat(run("elect", name).out()).isEqualTo("first\n");
         assertThat(run("why", "--lock", name).out()).contains(name + "/" + key, "ago by 127.0.0.1");
     }

@@ -53,7 +53,7 @@ final class ExportCommand implements Callable<Integer> {
         } while (next != null);
         if (withEndedLease > 0) {
             invocation.session().err().message("raftctl: " + withEndedLease + " of the exported keys have a lease that has ended since; "
-                    + "'import --detach-ended-leases' writes them");
+                    + "they may stand for locks or services that are gone, so 'import' writes them only with --detach-ended-leases");
         }
         return ExitCode.OK;
     }

@@ -1,6 +1,7 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.KeyValue;
 import dev.raftd.api.LeaseResponse;
 import dev.raftd.ctl.client.Cluster;
@@ -11,6 +12,7 @@ import dev.raftd.ctl.job.Job;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.shell.Interrupts.Registration;
 import dev.raftd.ctl.shell.Interrupts;
+import dev.raftd.ctl.shell.ShellWords;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -40,6 +42,7 @@ final class LockHolder implements LeaseKeepAlive.Listener {
     /// The holder that this client has last waited for.
     private @Nullable KeyValue blocker;
     private boolean isHolding;
+    private volatile long safeUntilNanos;
     private volatile @Nullable Stop loss;
 
     /// @param kind    [#LOCK] or [#ELECTION]
@@ -103,7 +106,8 @@ final class LockHolder implements LeaseKeepAlive.Listener {
     private synchronized void stop(Stop reason) {
         boolean isLoss = reason == Stop.DELETED || reason == Stop.NOT_RENEWED;
         if (isLoss && loss == null) {
-            loss = reason;
+            // a process that was suspended finds its key deleted, too
+            loss = System.nanoTime() - safeUntilNanos >= 0 ? Stop.NOT_RENEWED : reason;
         }
         if (!isHolding) {
             cluster.cancel();
@@ -128,6 +132,7 @@ final class LockHolder implements LeaseKeepAlive.Listener {
 
     @Override
     public void renewed(LeaseResponse lease, long safeUntilNanos) {
+        this.safeUntilNanos = safeUntilNanos;
         if (job != null) {
             job.setDeadline(safeUntilNanos - LeaseKeepAlive.ttlNanos(lease) / GRACE_DIVISOR, safeUntilNanos);
         }
@@ -147,6 +152,12 @@ final class LockHolder implements LeaseKeepAlive.Listener {
                 stop(Stop.DELETED);
             }
         } catch (RequestException e) {
+            if (e.is(ErrorCode.PERMISSION_DENIED)) {
+                // the refusal names this client's key, which is different every time
+                throw new CommandException(ExitCode.REFUSED, e.problem().code(), e.problem().detail(),
+                        "root can allow " + subject() + " with: raftctl role grant-permission ROLE readwrite --prefix -- "
+                                + ShellWords.quote(request.name + "/"));
+            }
             if (!end.isDone()) {
                 throw e;
             }
@@ -159,7 +170,7 @@ final class LockHolder implements LeaseKeepAlive.Listener {
                 case INTERRUPT, TERMINATION ->
                     throw new CommandException(ExitCode.INTERRUPTED, "interrupted", "the wait for " + subject() + " was cancelled",
                             "run the command again");
-                case DELETED, NOT_RENEWED -> throw loss("the place in the queue for " + subject(), lease);
+                case DELETED, NOT_RENEWED -> throw loss(ExitCode.REFUSED, "the place in the queue for " + subject(), lease);
             };
         }
     }
@@ -193,10 +204,13 @@ final class LockHolder implements LeaseKeepAlive.Listener {
     }
 
     private int refuse() throws CommandException {
-        if (request.options.isQuiet) {
+        // a key without a lease blocks the lock until an operator acts
+        boolean isStuck = blocker != null && blocker.lease() == 0;
+        if (request.options.isQuiet && !isStuck) {
             return ExitCode.BUSY;
         }
-        throw new CommandException(ExitCode.BUSY, "lock_busy", heldBy(blocker), "try again later; 'raftctl why --lock' shows the queue");
+        throw new CommandException(ExitCode.BUSY, "lock_busy", heldBy(blocker),
+                (isStuck ? "" : "try again later, or ") + "run: raftctl why --lock " + ShellWords.quote(request.name));
     }
 
     private int hold(LockQueue.Place own, LeaseKeepAlive lease) throws CommandException, IOException {
@@ -210,7 +224,7 @@ final class LockHolder implements LeaseKeepAlive.Listener {
             }
         }
         if (loss != null) {
-            throw loss(subject(), lease);
+            throw loss(ExitCode.LOST, subject(), lease);
         }
         return status;
     }
@@ -223,18 +237,18 @@ final class LockHolder implements LeaseKeepAlive.Listener {
         return switch (guarded.run(request.command, environment, remaining -> notice(
                 "waiting for the processes that " + program + " has started: " + String.join(", ", remaining)))) {
             case Job.End.Exited(int status) -> status;
-            case Job.End.Expired _ -> throw loss(subject(), lease);
+            case Job.End.Expired _ -> throw loss(ExitCode.LOST, subject(), lease);
             case Job.End.NotStarted(String reason) -> throw ChildProcess.notRun(program, reason);
             case Job.End.Unguarded _ -> throw new CommandException(ExitCode.LOST, "guard_lost",
                     program + " was killed, because the process that guarded it has died", "check its work, then run it again");
         };
     }
 
-    private CommandException loss(String what, LeaseKeepAlive lease) {
+    private CommandException loss(int status, String what, LeaseKeepAlive lease) {
         return loss == Stop.DELETED
-                ? new CommandException(ExitCode.LOST, "lock_lost", what + " was lost: its key was deleted, or its lease was revoked",
+                ? new CommandException(status, "lock_lost", what + " was lost: its key was deleted, or its lease was revoked",
                         "find out who did that, then try again")
-                : new CommandException(ExitCode.LOST, "lock_lost",
+                : new CommandException(status, "lock_lost",
                         what + " was lost: its lease of " + lease.ttlSeconds() + " s could not be renewed in time",
                         "check 'raftctl status', then try again");
     }

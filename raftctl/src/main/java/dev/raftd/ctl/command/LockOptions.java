@@ -18,7 +18,7 @@ final class LockOptions {
             description = "Exit with status 75 after waiting this long, such as 30s or 5m; a plain number means seconds (default: no limit).")
     private @Nullable Duration wait;
 
-    @Option(names = {"-q", "--quiet"}, description = "Print only errors, and nothing for status 75.")
+    @Option(names = {"-q", "--quiet"}, description = "Print only errors, and no message if another client holds the lock.")
     boolean isQuiet;
 
     /// Accepts the plain seconds of flock(1).

@@ -65,7 +65,7 @@ record Moment(String option, String text, @Nullable ZonedDateTime time, ZonedDat
     /// Explains why the archive was needed.
     private static RequestException withoutArchive(RequestException e, String need, String next) {
         if (e.is(ErrorCode.PERMISSION_DENIED)) {
-            return e.reworded(need + ", because " + e.problem().detail(), next);
+            return e.reworded(need + "; only root can ask for an archive, and " + e.problem().detail(), next);
         }
         boolean hasNone = e.is(ErrorCode.NO_ARCHIVE) || e.is(ErrorCode.NOT_FOUND);
         return hasNone ? e.reworded(need + "; the member has no archive, because it runs without --backup-to", next) : e;

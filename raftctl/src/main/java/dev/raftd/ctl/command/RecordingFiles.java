@@ -74,8 +74,7 @@ final class RecordingFiles {
                     ? " is cut off or lacks a file, and has only " + share
                     : " is cut off after event " + recording.lastSeq();
             return Problem.of(0, "incomplete", "the recording of " + member + fault, null,
-                    "a file also has no end if its member is still writing it, was killed, or runs release 0.6.0 or older; "
-                            + "otherwise, copy the files again");
+                    "that is expected if the member still runs, was killed, or has release 0.6.0 or older; otherwise, copy the files again");
         }
         return recording.hasGap()
                 ? Problem.of(0, "gap", member + " recorded only " + share + ", because the others were too large or came too fast", null,

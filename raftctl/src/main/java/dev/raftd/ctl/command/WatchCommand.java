@@ -12,6 +12,7 @@ import dev.raftd.ctl.client.ReportedKeys;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.shell.Interrupts.Registration;
+import dev.raftd.ctl.shell.Interrupts;
 import dev.raftd.ctl.view.KeyValueView;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -229,20 +230,30 @@ final class WatchCommand implements Callable<Integer> {
         environment.put("RAFTCTL_EVENT", event);
         environment.put("RAFTCTL_KEY", key == null || key.contains("\0") ? Printable.quoted(change.key()) : key);
         environment.put("RAFTCTL_REVISION", Long.toString(change.revision()));
-        Process process = ChildProcess.start(builder);
-        try (OutputStream in = process.getOutputStream()) {
-            in.write(value == null ? new byte[0] : value.array());
-        } catch (IOException e) {
-            // the command has closed its standard input
-        }
-        int status = ChildProcess.await(process);
+        int status = await(ChildProcess.start(builder), value == null ? Bytes.EMPTY : value);
         if (status != 0) {
             throw new CommandException(status, "command_failed",
                     command.getFirst() + " exited with status " + status + " for the " + event + " of " + Printable.word(change.key())
                             + " at revision " + change.revision(),
                     resumeAt == 0
                             ? "correct that, then empty the command's copy of the keys, and watch again"
-                            : "correct that, then continue with --from " + resumeAt + (initial ? " instead of --initial" : ""));
+                            : "correct that, then continue with --from " + resumeAt
+                                    + (initial ? " instead of --initial, which works until that revision is compacted" : ""));
+        }
+    }
+
+    /// Forwards SIGTERM, so that the command does not run on beside the next watch.
+    private int await(Process process, Bytes input) {
+        try (Registration _ = invocation.session().isShell() ? () -> {} : Interrupts.onTermination(() -> {
+            isInterrupted = true;
+            Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList().forEach(ProcessHandle::destroy);
+        })) {
+            try (OutputStream in = process.getOutputStream()) {
+                in.write(input.array());
+            } catch (IOException e) {
+                // the command has closed its standard input
+            }
+            return ChildProcess.await(process);
         }
     }
 }

@@ -147,7 +147,7 @@ final class EtcdctlOptionsIT {
                 "--cert=" + dir.resolve("root.crt"), "--key=" + dir.resolve("root.key"), "--dial-timeout=1m", "--command-timeout=1m")
                 .filter(option -> words.stream().noneMatch(word -> name(word).equals(name(option)))),
                 words.stream().map(word -> word.replace("DIR", dir.toString()))
-                        .map(word -> word.contains("LEASE") ? word.replace("LEASE", leases.get(server == etcd ? 0 : 1)) : word))
+                        .map(word -> word.contains("LEASE") ? word.replace("LEASE", leases.get(server.equals(etcd) ? 0 : 1)) : word))
                 .toList();
         compared.add(line);
         return line;
@@ -245,7 +245,7 @@ final class EtcdctlOptionsIT {
             for (List<String> words : List.of(List.of("lock", "--ttl", "77", "job", "--", "sh", "-c", job),
                     List.of("lease", "keep-alive", "--once", "LEASE"), List.of("compaction", "--physical", "4"),
                     List.of("auth", "enable"))) {
-                assertThat(server == etcd ? etcdctl(etcd, "", words) : raftctl("", words)).as("%s", words).matches(Outcome::succeeded);
+                assertThat(server.equals(etcd) ? etcdctl(etcd, "", words) : raftctl("", words)).as("%s", words).matches(Outcome::succeeded);
             }
             assertThat(Files.readString(ttl)).contains("granted with TTL(77s)");
         }
@@ -260,7 +260,8 @@ final class EtcdctlOptionsIT {
             List<String> words = List.of(command.split(" "));
             CommandSpec spec = root;
             for (String word : words) {
-                spec = spec.subcommands().get(spec == root ? CommandAliases.ALIASES.getOrDefault(word, word) : word).getCommandSpec();
+                spec = spec.subcommands().get(spec.parent() == null ? CommandAliases.ALIASES.getOrDefault(word, word) : word)
+                        .getCommandSpec();
             }
             String help = Dist.run("", Stream.of(List.of("etcdctl"), words, List.of("--help")).flatMap(List::stream).toList()).out();
             for (var option : Pattern.compile("(?m)^ +(?:(-\\w), )?(--[\\w-]+)").matcher(help).results().toList()) {

@@ -261,6 +261,12 @@ final class SecuredMemberIT {
 
     @Test
     @Tag("gate")
+    void aRefusedLockNamesThePermissionForItsPrefix() {
+        assertThat(as("alice", "lock other").err()).contains("grant-permission ROLE readwrite --prefix -- other/\n");
+    }
+
+    @Test
+    @Tag("gate")
     void aProposalNeedsThePermissionOfAPut() {
         assertThat(as("alice", "propose other 1").err()).contains("permission_denied").isEqualTo(as("alice", "put other 1").err());
         assertThat(as("alice", "propose app/a 1").out()).containsPattern("appended  index \\d+  term \\d+\n")
