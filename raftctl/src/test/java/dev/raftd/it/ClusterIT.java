@@ -160,8 +160,9 @@ final class ClusterIT {
         Journey journey = seen[0];
         assertThat(journey.text()).isEqualTo("put \"journey\" \"v\"");
         assertThat(journey.quorum().acknowledged()).hasSizeGreaterThanOrEqualTo(2).contains(journey.quorum().closedBy());
+        // the follower's own sync can end after the commit
         assertThat(journey.critical()).extracting(step -> step.to().stage())
-                .contains("forwarded", "proposal-received", "committed", "answered");
+                .contains("forwarded", "proposal-received", "synced", "answered");
         assertThat(journey.critical()).allMatch(step -> step.nanos() >= 0);
         assertThat(journey.critical().getFirst().from().member()).isEqualTo(follower.id);
         assertThat(follower.get(Paths.JOURNEY_CLUSTER + "?key=journey", Journey.class).index()).isEqualTo(journey.index());

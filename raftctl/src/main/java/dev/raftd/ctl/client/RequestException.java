@@ -87,6 +87,16 @@ public final class RequestException extends Exception {
                         problem.denial()));
     }
 
+    /// If a permission on keys is missing, the same failure with the permission that the whole command needs.
+    public RequestException needing(Problem.DeniedKeys keys) {
+        Problem.Denial denial = problem.denial();
+        return denial == null || denial.keys() == null
+                ? this
+                : new RequestException(kind, new Problem(problem.kind(), problem.status(), problem.code(), problem.detail(),
+                        problem.outcome(), problem.next(), problem.requestId(),
+                        new Problem.Denial(denial.user(), denial.unknownUser(), denial.needsRoot(), keys)));
+    }
+
     public boolean is(ErrorCode code) {
         return problem.code().equals(code.toString());
     }

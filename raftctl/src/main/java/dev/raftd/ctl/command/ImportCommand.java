@@ -74,7 +74,7 @@ final class ImportCommand implements Callable<Integer> {
         this.invocation = invocation;
     }
 
-    private record ImportSummary(long written, long unchanged, long skipped, long kept, long leases, long revision) {}
+    private record ImportSummary(long written, long unchanged, long skipped, long kept, int leases, long revision) {}
 
     @Override
     public Integer call() throws CommandException, RequestException {

@@ -1,9 +1,9 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.api.Bytes;
-import dev.raftd.api.ErrorCode;
 import dev.raftd.api.KeyValue;
 import dev.raftd.api.LeaseResponse;
+import dev.raftd.api.Problem;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.LeaseKeepAlive;
 import dev.raftd.ctl.client.LockQueue;
@@ -152,14 +152,9 @@ final class LockHolder implements LeaseKeepAlive.Listener {
                 stop(Stop.DELETED);
             }
         } catch (RequestException e) {
-            if (e.is(ErrorCode.PERMISSION_DENIED)) {
-                // the refusal names this client's key, which is different every time
-                throw new CommandException(ExitCode.REFUSED, e.problem().code(), e.problem().detail(),
-                        "root can allow " + subject() + " with: raftctl role grant-permission ROLE readwrite --prefix -- "
-                                + ShellWords.quote(request.name + "/"));
-            }
             if (!end.isDone()) {
-                throw e;
+                // a refusal names this client's key, which is different every time
+                throw e.needing(new Problem.DeniedKeys("readwrite", request.name + "/", request.name + "0"));
             }
         }
         synchronized (this) {

@@ -35,7 +35,7 @@ class HistoryCommandTest {
             List.of(new KeyChange(KEY, Bytes.utf8("red"), 4, 1, null, null), new KeyChange(KEY, null, 8, 0, null, null)));
     private static final long AT_MILLIS = LocalDateTime.of(2026, 3, 5, 14, 30, 7).atZone(ZoneId.systemDefault()).toInstant().toEpochMilli();
     private static final ChangeAuthor AUTHOR = new ChangeAuthor(8, AT_MILLIS, new ClientId("alice", "curl/8\u001b"), 2);
-    private static final String JSON = FakeMember.json(HISTORY).replace(",\"next\":null", "") + "\n";
+    private static final String JSON = FakeMember.json(HISTORY) + "\n";
     private static final String WITHOUT_AUTHORS = """
             REVISION  VERSION  VALUE      TIME  CLIENT
                    4        1  red        -     -

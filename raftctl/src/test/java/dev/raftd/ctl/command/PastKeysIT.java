@@ -196,7 +196,8 @@ final class PastKeysIT {
     void otherCommandsLoadNoDecoder() throws Exception {
         putSample("plain", "Lease");
         Path classes = dir.resolve("classes.txt");
-        Dist.Result result = Dist.run("get plain\nget plain --describe\nhistory plain\nget old/plain --at " + oldRevision + "\n",
+        Dist.Result result = Dist.run(
+                "get plain -o json\nget plain --keys-only\nget plain --describe\nhistory plain\nget old/plain --at " + oldRevision + "\n",
                 List.of("env", "RAFTCTL_JAVA_OPTS=-Xlog:class+load:file=" + classes, Dist.HOME + "/bin/raftctl", "-e", member.clientUrl,
                         "--user", "root:secret"));
         assertThat(result.status()).as(result.err()).isZero();

@@ -262,7 +262,7 @@ final class SecuredMemberIT {
     @Test
     @Tag("gate")
     void aRefusedLockNamesThePermissionForItsPrefix() {
-        assertThat(as("alice", "lock other").err()).contains("grant-permission ROLE readwrite --prefix -- other/\n");
+        assertThat(as("alice", "lock other").err()).contains("grant-permission ROLE readwrite --prefix other/\n");
     }
 
     @Test

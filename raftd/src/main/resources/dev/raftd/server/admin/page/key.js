@@ -50,7 +50,7 @@ async function readRevisions(key, page) {
     const changes = body.changes.toReversed();
     const before = page === null ? '' : `&before=${changes[0].revision + 1}`;
     const authors = changes.length === 0 ? {} : await call(`/v1/authors?key=${toUrl(key)}${before}`);
-    return {changes, next: body.next, authors: new Map(authors.body?.changes.map(change => [change.revision, change]))};
+    return {changes, next: body.next ?? null, authors: new Map(authors.body?.changes.map(change => [change.revision, change]))};
 }
 
 export class KeyPanel {
