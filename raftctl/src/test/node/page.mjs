@@ -202,7 +202,8 @@ const checks = {
     'shows the journey of a clicked entry': async () => {
         const page = current;
         const index = await put([...urls.values()][0], 1);
-        await cell(page, 2, index).click();
+        // a click on an entry that the page has yet to receive does nothing
+        await cell(page, 2, index).and(page.locator('.applied')).click();
         await journeyShown(page, index);
         assert.match(await page.locator('#journey-details .entry').textContent(), /^put "?key-1/);
         await page.waitForFunction(() => document.querySelector('#journey-details .timeline').getBoundingClientRect().bottom <= innerHeight);
