@@ -302,8 +302,13 @@ final class RecoveryPhase {
 
     private String findLeadershipProblem(List<SimNode> nodes) {
         for (SimNode node : nodes) {
-            if (node.process() == null && node.state() == SimNode.MachineState.DOWN) {
+            SimProcess process = node.process();
+            if (process == null && node.state() == SimNode.MachineState.DOWN) {
                 return "member " + node.id() + " is not up";
+            }
+            // a log writer that waited for a stalled disk learns only now of a failure in the background
+            if (process != null && process.isServing() && process.log().isClosed()) {
+                return "member " + node.id() + " has not stopped after its log failed";
             }
         }
         SimProcess leader = world.leader();

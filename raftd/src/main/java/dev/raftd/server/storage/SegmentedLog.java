@@ -283,7 +283,7 @@ public final class SegmentedLog implements Storage, AutoCloseable {
     }
 
     /// True if the files are closed or must no longer be written.
-    boolean isClosed() {
+    public boolean isClosed() {
         return failure != null;
     }
 

@@ -57,6 +57,14 @@ class SimulationTest {
         assertThat(Simulation.run(360_367_606_174L, SimOptions.DEFAULT).violation()).isNull();
     }
 
+    /// The sync of a spare segment fails while the log writer waits for a disk that stalls until the recovery phase.
+    @Test
+    @Tag("full")
+    @Tag("gate")
+    void aMemberMayStopAfterAStallForAFailureDuringIt() {
+        assertThat(Simulation.run(445_111_581_449L, SimOptions.DEFAULT).violation()).isNull();
+    }
+
     @Test
     @Tag("random")
     void noSeedViolatesAnInvariantAndAllFaultsOccur() throws InterruptedException {
