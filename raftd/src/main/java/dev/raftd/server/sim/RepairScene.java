@@ -137,10 +137,10 @@ final class RepairScene {
                 store -> store.auth().isEnabled());
     }
 
-    /// Repeats an operator's request until all running members have applied it.
+    /// Repeats an operator's request until some members run, and all of those have applied it.
     void repeatOnLeader(String what, Consumer<Requests> request, Predicate<StoreState> isApplied) {
         await(what, () -> {
-            if (world.running().stream().allMatch(member -> isApplied.test(member.turns.store()))) {
+            if (!world.running().isEmpty() && world.running().stream().allMatch(member -> isApplied.test(member.turns.store()))) {
                 return true;
             }
             world.running().stream().filter(member -> member.replica.view().leads()).forEach(leader -> leader.machine.run(() -> {

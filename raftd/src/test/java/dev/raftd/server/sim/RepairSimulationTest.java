@@ -18,6 +18,12 @@ class RepairSimulationTest {
                 "silent learner ignored", "stranger refused");
     }
 
+    /// Both members are restarting when the operator begins to add a third.
+    @Test
+    void anOperatorWaitsForAMemberToTakeTheRequest() {
+        assertThat(RepairSimulation.run(73_182_885_306L).violation()).isNull();
+    }
+
     @Test
     void aSeedDeterminesItsRun() {
         assertThat(RepairSimulation.run(1)).isEqualTo(RepairSimulation.run(1));
