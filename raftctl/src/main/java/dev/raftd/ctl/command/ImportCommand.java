@@ -4,6 +4,7 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.KeyValue;
 import dev.raftd.api.Problem;
+import dev.raftd.api.TxnRequest.TxnCondition;
 import dev.raftd.api.TxnRequest.TxnOperation;
 import dev.raftd.api.TxnRequest;
 import dev.raftd.api.TxnResponse;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -53,6 +55,7 @@ final class ImportCommand implements Callable<Integer> {
     private final Map<Bytes, ExportedKey> batch = new LinkedHashMap<>();
     private final Set<String> grantedLeases = new HashSet<>();
     private int batchBytes;
+    private boolean areAllNew = true;
     private long written;
     private long unchanged;
     private long kept;
@@ -156,7 +159,26 @@ final class ImportCommand implements Callable<Integer> {
         if (batch.isEmpty()) {
             return;
         }
-        TxnResponse done = retryIfLeaseEnded(() -> putBatch(cluster));
+        // comparing values and leases doubles a request, so only batches from the first existing key on pay for it
+        areAllNew = areAllNew && create(cluster);
+        if (!areAllNew) {
+            update(cluster);
+        }
+        batch.clear();
+        batchBytes = 0;
+    }
+
+    /// Writes the batch if none of its keys exists.
+    private boolean create(Cluster cluster) throws RequestException {
+        boolean isWritten = send(cluster, batch.keySet().stream().map(key -> TxnCondition.exists(key, false)).toList(),
+                line -> TxnOperation.put(line.key(), line.value(), "0".equals(line.lease()) ? null : line.lease())).succeeded();
+        written += isWritten ? batch.size() : 0;
+        return isWritten;
+    }
+
+    private void update(Cluster cluster) throws RequestException {
+        TxnResponse done = send(cluster, List.of(),
+                line -> TxnOperation.putIfChanged(line.key(), line.value(), line.lease() == null ? "0" : line.lease()));
         Iterator<Bytes> keys = batch.keySet().iterator();
         for (TxnResponse.OperationOutput result : done.results()) {
             Bytes key = keys.next();
@@ -169,9 +191,6 @@ final class ImportCommand implements Callable<Integer> {
                 written++;
             }
         }
-        revision = done.revision();
-        batch.clear();
-        batchBytes = 0;
     }
 
     private void keep(Bytes key) {
@@ -238,13 +257,16 @@ final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private TxnResponse putBatch(Cluster cluster) throws RequestException {
-        for (ExportedKey line : batch.values()) {
-            grant(cluster, line);
-        }
-        return cluster.transaction(new TxnRequest(null, batch.values().stream()
-                .map(line -> TxnOperation.putIfChanged(line.key(), line.value(), line.lease() == null ? "0" : line.lease()))
-                .toList(), null));
+    private TxnResponse send(Cluster cluster, List<TxnCondition> conditions, Function<ExportedKey, TxnOperation> operation)
+            throws RequestException {
+        TxnResponse done = retryIfLeaseEnded(() -> {
+            for (ExportedKey line : batch.values()) {
+                grant(cluster, line);
+            }
+            return cluster.transaction(new TxnRequest(conditions, batch.values().stream().map(operation).toList(), null));
+        });
+        revision = done.revision();
+        return done;
     }
 
     private static void grant(Cluster cluster, String id, long ttlSeconds) throws RequestException {

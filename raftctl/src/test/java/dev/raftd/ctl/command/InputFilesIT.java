@@ -249,6 +249,23 @@ class InputFilesIT {
     }
 
     @Test
+    void importNoticesExistingKeysAfterManyNewOnes() {
+        ctl().run("put", "k150", "me", "--lease", ctl().run("lease", "grant", "600").out().split(" ", -1)[1]);
+        ctl().run("put", "k250", "v");
+        StringBuilder lines = new StringBuilder();
+        for (int i = 0; i < 350; i++) {
+            lines.append("{\"key\":\"k").append(i).append("\",\"value\":\"v\",\"lease\":\"0\"}\n");
+        }
+
+        Run run = ctl().input(lines.toString()).run("import");
+
+        assertThat(run.status()).isEqualTo(8);
+        assertThat(run.out()).startsWith("wrote 348 keys, 1 were unchanged");
+        assertThat(ctl().run("get", "k150").out()).isEqualTo("me\n");
+        assertThat(ctl().run("export", "k").out()).hasLineCount(350);
+    }
+
+    @Test
     void rangeLargerThanOneResponseIsReadInPages() {
         String value = "x".repeat(1 << 20);
         for (int i = 10; i < 60; i++) {
