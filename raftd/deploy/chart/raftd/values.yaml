@@ -1,4 +1,4 @@
-# docs/kubernetes.md in raftd's distribution describes the chart.
+# In raftd's distribution, docs/operate/kubernetes.md has the steps, and docs/reference/chart.md describes the values.
 
 # Number of members. Change it with 'helm upgrade', not with 'kubectl scale'.
 replicas: 3

@@ -88,7 +88,7 @@ final class DocsTest {
                 "raftd/src/main", "raftctl/src/main")) {
             PAGE_NAME.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).results().forEach(name -> named.put(name.group(), file));
         }
-        assertThat(named).containsKeys("docs/http-api.md", "docs/installing.md", "docs/kubernetes.md", "docs/operating.md");
+        assertThat(named).containsKeys("docs/reference/http-api.md", "docs/operate/install.md", "docs/operate/kubernetes.md");
         named.forEach((page, file) -> assertThat(TOP.resolve(page)).as("named in %s", file).exists());
     }
 

@@ -5,8 +5,8 @@ import java.util.Locale;
 /// Stable error codes, each with its HTTP status and the next safe step. Written in lower case in JSON and on screen.
 public enum ErrorCode {
     // Errors in the request.
-    INVALID_ARGUMENT(400, "correct the request; docs/http-api.md describes it"),
-    MALFORMED_JSON(400, "send one JSON object with the fields that docs/http-api.md lists"),
+    INVALID_ARGUMENT(400, "correct the request; docs/reference/http-api.md describes it"),
+    MALFORMED_JSON(400, "send one JSON object with the fields that docs/reference/http-api.md lists"),
     KEY_EMPTY(400, "use a key of at least one byte"),
     UNAUTHENTICATED(401, "log in: use 'raftctl --user NAME', or send a token from /v1/auth/authenticate in the header Authorization"),
     PERMISSION_DENIED(403, "ask a user with the role root to grant it; see 'raftctl role --help'"),
@@ -17,13 +17,13 @@ public enum ErrorCode {
     AUTH_NOT_ENABLED(409, "continue without a user, or run 'raftctl auth enable'"),
     AUTH_CHANGE_REFUSED(409, "check the user with 'raftctl user get', and the role with 'raftctl role get'"),
     ORIGIN_REFUSED(403, "call the API from a program, or open the URL in its own browser tab"),
-    NOT_FOUND(404, "see docs/http-api.md for the paths"),
+    NOT_FOUND(404, "see docs/reference/http-api.md for the paths"),
     KEY_NOT_FOUND(404, "check the key, or list the keys with its prefix"),
     LEASE_NOT_FOUND(404, "grant a new lease"),
     MEMBER_NOT_FOUND(404, "list the members with 'raftctl members'"),
     LIMIT_NOT_FOUND(404, "list the limits with 'raftctl limit list'"),
     JOURNEY_NOT_RECORDED(404, "choose an entry that 'raftctl log' lists, or ask another member"),
-    METHOD_NOT_ALLOWED(405, "see docs/http-api.md for the methods"),
+    METHOD_NOT_ALLOWED(405, "see docs/reference/http-api.md for the methods"),
     REQUEST_TIMEOUT(408, "send the complete request before the timeout"),
     COMPARE_FAILED(409, "read the key again and retry with its current revision"),
     LEASE_EXISTS(409, "choose another id, or omit it to let the server choose"),

@@ -473,7 +473,7 @@ public final class Cluster {
         return writeInSession("DELETE", new RequestTarget(Paths.KV).parameter("prefix", prefix).toString(), null, DeleteResponse.class);
     }
 
-    /// @param transaction JSON, see `docs/http-api.md`
+    /// @param transaction JSON, see `docs/reference/http-api.md`
     public TxnResponse transaction(byte[] transaction) throws RequestException {
         return writeInSession("POST", Paths.TXN, transaction, TxnResponse.class);
     }
