@@ -11,16 +11,11 @@
   <artifactId>common</artifactId>
   <description>The Raft core, its lab, and the types raftd and raftctl share</description>
 
-  <properties>
-    <japicmp.version>1.1.0</japicmp.version>
-  </properties>
-
   <dependencies>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <!-- only for dev.raftd.tls -->
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><optional>true</optional></dependency>
-    <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>${japicmp.version}</version><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
   </dependencies>
@@ -38,22 +33,6 @@
             <protoc>${protobuf.version}</protoc>
             <cleanOutputDirectories>true</cleanOutputDirectories>
             <sourceDirectories><sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory></sourceDirectories>
-          </configuration>
-        </execution></executions>
-      </plugin>
-      <plugin>
-        <!-- Adds to the class files what programs of earlier releases need and Java source cannot express -->
-        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
-        <executions><execution>
-          <id>compatible-classes</id><phase>process-classes</phase>
-          <goals><goal>exec</goal></goals>
-          <configuration>
-            <executable>${java.home}/bin/java</executable>
-            <arguments>
-              <argument>-XX:TieredStopAtLevel=1</argument>
-              <argument>${project.basedir}/src/build/java/CompatibleClasses.java</argument>
-              <argument>${project.build.outputDirectory}</argument>
-            </arguments>
           </configuration>
         </execution></executions>
       </plugin>

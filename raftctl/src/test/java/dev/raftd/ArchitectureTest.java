@@ -334,19 +334,14 @@ final class ArchitectureTest {
     }
 
     private static boolean hasManyParametersOfOneType(JavaConstructor constructor) {
-        return !constructor.isAnnotatedWith(Deprecated.class) && constructor.getRawParameterTypes().stream()
+        return constructor.getRawParameterTypes().stream()
                 .collect(Collectors.groupingBy(JavaClass::getName, Collectors.counting()))
                 .values().stream().anyMatch(count -> count > 5);
     }
 
-    /// Excludes anonymous and generated classes, `package-info`, and deprecated types, whose names an earlier release chose.
+    /// Excludes anonymous and generated classes, and `package-info`.
     private static boolean isNamedHere(JavaClass type) {
-        return !type.isAnonymousClass() && !type.getSimpleName().equals("package-info") && !type.getName().contains(".EtcdApi")
-                && !isDeprecated(type);
-    }
-
-    private static boolean isDeprecated(JavaClass type) {
-        return type.isAnnotatedWith(Deprecated.class) || type.getEnclosingClass().filter(ArchitectureTest::isDeprecated).isPresent();
+        return !type.isAnonymousClass() && !type.getSimpleName().equals("package-info") && !type.getName().contains(".EtcdApi");
     }
 
     private static ClassesShouldConjunction onlyDependOn(String thePackage,

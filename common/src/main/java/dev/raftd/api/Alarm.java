@@ -13,12 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// @param facts  the values in the sentences, by name
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Alarm(String code, String detail, String next, @Nullable String kind, @Nullable Map<String, Object> facts) {
-    public Alarm(String code, String detail, String next) {
-        this(code, detail, next, null, null);
-    }
-
     /// What a person reads. Members with different conditions can agree on that.
     public Alarm withoutFacts() {
-        return new Alarm(code, detail, next);
+        return new Alarm(code, detail, next, null, null);
     }
 }

@@ -23,11 +23,6 @@ public record ArchiveReport(String location, String clusterId, long files, long 
         timelines = List.copyOf(Objects.requireNonNullElse(timelines, List.of()));
     }
 
-    public ArchiveReport(String location, String clusterId, long files, long sizeBytes, List<ListedRange> ranges,
-            List<ListedSnapshot> snapshots, List<ArchiveProblem> faults, @Nullable Verification verification) {
-        this(location, clusterId, files, sizeBytes, ranges, snapshots, faults, verification, null, List.of());
-    }
-
     /// One unbranched history.
     ///
     /// @param cause          why it began: `first`, `restore`, `rollback` or `unproven`

@@ -45,26 +45,9 @@ public record BackupStatus(String location, boolean writing, long index, long re
         lost = List.copyOf(Objects.requireNonNullElse(lost, List.of()));
     }
 
-    public BackupStatus(String location, boolean writing, long index, long revision, long lagEntries, long lagMillis,
-            @Nullable String problem) {
-        this(location, writing, index, revision, lagEntries, lagMillis, problem, false, false, null, null, List.of());
-    }
-
-    public BackupStatus(String location, boolean writing, long index, long revision, long lagEntries, long lagMillis,
-            @Nullable String problem, boolean checking, boolean foreign, @Nullable String timeline, @Nullable String notice,
-            List<LostRevisions> lost) {
-        this(location, writing, index, revision, lagEntries, lagMillis, problem, checking, foreign, timeline, notice, lost, null);
-    }
-
-    public BackupStatus(String location, boolean writing, long index, long revision, long lagEntries, long lagMillis,
-            @Nullable String problem, boolean checking, boolean foreign, @Nullable String timeline, @Nullable String notice,
-            List<LostRevisions> lost, @Nullable String gap) {
-        this(location, writing, index, revision, lagEntries, lagMillis, problem, checking, foreign, timeline, notice, lost, gap, false);
-    }
-
     /// The status of a member that does not lead.
     public static BackupStatus standby(String location) {
-        return new BackupStatus(location, false, 0, 0, 0, 0, null);
+        return new BackupStatus(location, false, 0, 0, 0, 0, null, false, false, null, null, List.of(), null, false);
     }
 
     /// Whether the backup fails, lags, or has nothing to restore.

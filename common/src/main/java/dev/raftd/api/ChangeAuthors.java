@@ -13,11 +13,6 @@ public record ChangeAuthors(List<ChangeAuthor> changes, List<Long> missing, @Nul
         missing = List.copyOf(missing);
     }
 
-    /// The last page.
-    public ChangeAuthors(List<ChangeAuthor> changes, List<Long> missing) {
-        this(changes, missing, null);
-    }
-
     /// @param atMillis milliseconds since 1970, by the clock of the member that received the write
     public record ChangeAuthor(long revision, long atMillis, ClientId client, long member) {}
 }

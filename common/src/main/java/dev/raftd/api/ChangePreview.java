@@ -1,6 +1,5 @@
 package dev.raftd.api;
 
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,35 +29,12 @@ public record ChangePreview(String change, List<ConfigStage> stages, @Nullable S
     /// @param survivesNow    how many healthy voters may fail, in the worst case; negative if there is no quorum
     public record ConfigStage(String name, List<Long> voters, List<Long> votersOutgoing, List<Long> learners, int quorum,
             int quorumOutgoing,
-            int survives, List<Long> healthy, int survivesNow) implements Stage {
+            int survives, List<Long> healthy, int survivesNow) {
         public ConfigStage {
             voters = List.copyOf(voters);
             votersOutgoing = List.copyOf(votersOutgoing);
             learners = List.copyOf(learners);
             healthy = List.copyOf(healthy);
         }
-    }
-
-    /// @deprecated Use [ConfigStage].
-    @Deprecated
-    @JsonDeserialize(as = ConfigStage.class)
-    public sealed interface Stage permits ConfigStage {
-        String name();
-
-        List<Long> voters();
-
-        List<Long> votersOutgoing();
-
-        List<Long> learners();
-
-        int quorum();
-
-        int quorumOutgoing();
-
-        int survives();
-
-        List<Long> healthy();
-
-        int survivesNow();
     }
 }

@@ -26,12 +26,6 @@ public record ClientsResponse(List<Long> members, List<Long> missing, long cover
         hotKeys = List.copyOf(hotKeys);
     }
 
-    /// With nothing hidden.
-    public ClientsResponse(List<Long> members, List<Long> missing, long coveredMillis, Load total, long openWatches, long weightError,
-            List<ClientLoad> clients, List<PrefixLoad> prefixes, List<HotKey> hotKeys) {
-        this(members, missing, coveredMillis, total, openWatches, weightError, clients, prefixes, hotKeys, false);
-    }
-
     /// @param openWatches the client's watches that are open now
     /// @param prefix      where most of its load went; null if it named no key, or the caller may not read the prefix
     /// @param lastError   the code of its newest error; null for none

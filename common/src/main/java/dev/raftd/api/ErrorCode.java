@@ -81,16 +81,6 @@ public enum ErrorCode {
     NO_SPACE(507, "free disk space on the member"),
     STORE_FULL(507, "delete keys and compact, or on all members raise --quota for the data, or set a larger heap for the index");
 
-    /// @deprecated Use [#MEMBER_REMOVED].
-    @Deprecated
-    public static final ErrorCode NODE_REMOVED = MEMBER_REMOVED;
-    /// @deprecated Use [#CHANGE_OUTCOME_UNKNOWN].
-    @Deprecated
-    public static final ErrorCode CHANGE_UNKNOWN = CHANGE_OUTCOME_UNKNOWN;
-    /// @deprecated Use [#URI_TOO_LONG].
-    @Deprecated
-    public static final ErrorCode KEY_TOO_LONG = URI_TOO_LONG;
-
     private final int httpStatus;
     private final String next;
 

@@ -2,7 +2,6 @@ package dev.raftd.api;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -29,34 +28,6 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
         @Nullable Election election,
         @Nullable LeaderEvidence leading, @Nullable WaitingRequests waiting, @Nullable EntryPlace entry, Loop loop, Cpu cpu, Writer writer,
         List<LastHeard> heard, List<Link> links, @Nullable TlsEvidence tls, @Nullable ValueReads valueReads, @Nullable Workload usage) {
-    /// Evidence without the counts of clients.
-    public Evidence(long id, String clusterId, long tickMillis, int electionTicks, @Nullable String notServingReason, String role,
-            long term, long lead, int leaderChanges, int starts, List<Member> members, @Nullable StatusResponse status,
-            @Nullable Election election, @Nullable LeaderEvidence leading, @Nullable WaitingRequests waiting, @Nullable EntryPlace entry,
-            Loop loop, Cpu cpu, Writer writer, List<LastHeard> heard, List<Link> links, @Nullable TlsEvidence tls,
-            @Nullable ValueReads valueReads) {
-        this(id, clusterId, tickMillis, electionTicks, notServingReason, role, term, lead, leaderChanges, starts, members, status, election,
-                leading, waiting, entry, loop, cpu, writer, heard, links, tls, valueReads, null);
-    }
-
-    /// Evidence of a member that reads no values from its disk.
-    public Evidence(long id, String clusterId, long tickMillis, int electionTicks, @Nullable String notServingReason, String role,
-            long term, long lead, int leaderChanges, int starts, List<Member> members, @Nullable StatusResponse status,
-            @Nullable Election election, @Nullable LeaderEvidence leading, @Nullable WaitingRequests waiting, @Nullable EntryPlace entry,
-            Loop loop, Cpu cpu, Writer writer, List<LastHeard> heard, List<Link> links, @Nullable TlsEvidence tls) {
-        this(id, clusterId, tickMillis, electionTicks, notServingReason, role, term, lead, leaderChanges, starts, members, status, election,
-                leading, waiting, entry, loop, cpu, writer, heard, links, tls, null);
-    }
-
-    /// Evidence of a member without TLS.
-    public Evidence(long id, String clusterId, long tickMillis, int electionTicks, @Nullable String notServingReason, String role,
-            long term, long lead, int leaderChanges, int starts, List<Member> members, @Nullable StatusResponse status,
-            @Nullable Election election, @Nullable LeaderEvidence leading, @Nullable WaitingRequests waiting, @Nullable EntryPlace entry,
-            Loop loop, Cpu cpu, Writer writer, List<LastHeard> heard, List<Link> links) {
-        this(id, clusterId, tickMillis, electionTicks, notServingReason, role, term, lead, leaderChanges, starts, members, status, election,
-                leading, waiting, entry, loop, cpu, writer, heard, links, null);
-    }
-
     public Evidence withUsage(Workload counted) {
         return new Evidence(id, clusterId, tickMillis, electionTicks, notServingReason, role, term, lead, leaderChanges, starts, members,
                 status, election, leading, waiting, entry, loop, cpu, writer, heard, links, tls, valueReads, counted);
@@ -90,7 +61,7 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param logTerm term of the candidate's last entry
     /// @param index   index of the candidate's last entry
     public record RefusedVote(long candidate, boolean pre, long term, String reason, long logTerm, long index,
-            long agoMillis) implements Refusal {}
+            long agoMillis) {}
 
     /// State that only a leader has.
     ///
@@ -106,15 +77,7 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param unusedId          the smallest id that a new member can get; 0 if the member runs 0.5.0 or earlier
     public record LeaderEvidence(@JsonUnwrapped UncommittedData uncommitted, int inflightsMax, long pendingChange, long firstIndexOfTerm,
             int readsUnconfirmed, int readsEarly, long transferMillis, List<Rejection> rejections, List<Lag> lags,
-            @Nullable RecentWrites writes, long unusedId) implements Leading {
-        /// Evidence without an unused id.
-        public LeaderEvidence(UncommittedData uncommitted, int inflightsMax, long pendingChange, long firstIndexOfTerm,
-                int readsUnconfirmed, int readsEarly, long transferMillis, List<Rejection> rejections, List<Lag> lags,
-                @Nullable RecentWrites writes) {
-            this(uncommitted, inflightsMax, pendingChange, firstIndexOfTerm, readsUnconfirmed, readsEarly, transferMillis, rejections, lags,
-                    writes, 0);
-        }
-    }
+            @Nullable RecentWrites writes, long unusedId) {}
 
     /// A leader's write load, averaged over the last five seconds.
     ///
@@ -139,18 +102,12 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param bytes   their size
     /// @param atLeast whether `bytes` is only a lower bound, because counting stopped early
     /// @param millis  age of the oldest one, rounded down by up to two seconds; -1 if unknown
-    public record Lag(long peer, long entries, long bytes, boolean atLeast, long millis) {
-        /// @deprecated Pass `millis`.
-        @Deprecated
-        public Lag(long peer, long entries, long bytes, boolean atLeast) {
-            this(peer, entries, bytes, atLeast, -1);
-        }
-    }
+    public record Lag(long peer, long entries, long bytes, boolean atLeast, long millis) {}
 
     /// Pending client requests.
     ///
     /// @param writesHeld writes that are not proposed yet
-    public record WaitingRequests(int writes, int writesHeld, @JsonUnwrapped WaitingReads pendingReads) implements Waiting {}
+    public record WaitingRequests(int writes, int writesHeld, @JsonUnwrapped WaitingReads pendingReads) {}
 
     /// Pending linearizable reads.
     ///
@@ -189,20 +146,13 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param descriptors       its file descriptors at the last sample; null if unknown
     public record Cpu(int lateTicks, long lateMillis, long throttledMillis, long collectionMillis, long longestLateMillis,
             int pressurePercent, long swappedBytes, int heapPercent, @Nullable Descriptors descriptors) {
-        public static final Cpu IDLE = new Cpu(0, 0, 0, 0, 0, 0, 0, 0);
+        public static final Cpu IDLE = new Cpu(0, 0, 0, 0, 0, 0, 0, 0, null);
         /// A healthy member on a busy machine loses less than this in ten seconds.
         private static final long LOST_MILLIS_MIN = 2_000;
         /// A single late tick is a pause, not a lack of processor time.
         private static final int LATE_TICKS_MIN = 4;
         /// Below this heap usage, slow collections are caused by a lack of processor time.
         private static final int HEAP_PERCENT_MIN = 50;
-
-        /// For a member that does not count its file descriptors.
-        public Cpu(int lateTicks, long lateMillis, long throttledMillis, long collectionMillis, long longestLateMillis,
-                int pressurePercent, long swappedBytes, int heapPercent) {
-            this(lateTicks, lateMillis, throttledMillis, collectionMillis, longestLateMillis, pressurePercent, swappedBytes, heapPercent,
-                    null);
-        }
 
         /// Whether the heap is too small. Long garbage collections do not count if the process was throttled for even longer.
         public boolean lacksMemory() {
@@ -247,17 +197,6 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param stalledMillis duration of the current write, measured in ticks of the raft loop
     /// @param growth        null if the member's release does not measure it, or its raft loop does not answer
     public record Writer(boolean full, long freeBytes, int queued, long stalledMillis, RecentSyncs syncs, @Nullable LogGrowth growth) {
-        /// For a member that does not measure the growth of its log.
-        public Writer(boolean full, long freeBytes, int queued, long stalledMillis, RecentSyncs syncs) {
-            this(full, freeBytes, queued, stalledMillis, syncs, null);
-        }
-
-        /// @deprecated Pass [RecentSyncs].
-        @Deprecated
-        public Writer(boolean full, long freeBytes, int queued, long stalledMillis, long syncMillis) {
-            this(full, freeBytes, queued, stalledMillis, new RecentSyncs(syncMillis, 0, 0));
-        }
-
         /// @deprecated Use [RecentSyncs#lastMillis].
         @Deprecated
         @JsonProperty(value = "syncMillis", access = JsonProperty.Access.READ_ONLY)
@@ -283,7 +222,7 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     public record ValueReads(long count, long slowCount, long slowMillis, int running, long oldestMillis) {}
 
     /// When the last message from a member arrived.
-    public record LastHeard(long peer, long agoMillis) implements Heard {}
+    public record LastHeard(long peer, long agoMillis) {}
 
     /// Connection to another member.
     ///
@@ -314,25 +253,9 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
             path = Objects.requireNonNullElse(path, PathEvidence.UNKNOWN);
         }
 
-        /// A link without measurements over established connections.
-        public Link(long peer, String url, boolean connected, long sinceMillis, int breaks, String cause, String detail, int queued,
-                int queuedMax, long droppedAgoMillis, long connectMillis, PacketLoss loss, @Nullable SnapshotProgress snapshot,
-                @Nullable Exit exit, @Nullable Shortage shortage, int exits) {
-            this(peer, url, connected, sinceMillis, breaks, cause, detail, queued, queuedMax, droppedAgoMillis, connectMillis, loss,
-                    snapshot, exit, shortage, exits, PathEvidence.UNKNOWN);
-        }
-
         /// The round-trip time to the peer, including the delay in a proxy; -1 if unknown.
         public long roundTripMillis() {
             return Math.max(connectMillis, path.echoMillis());
-        }
-
-        /// @deprecated Pass all components.
-        @Deprecated
-        public Link(long peer, String url, boolean connected, long sinceMillis, String cause, String detail, int queued, int queuedMax,
-                long droppedAgoMillis, @Nullable SnapshotProgress snapshot) {
-            this(peer, url, connected, sinceMillis, 0, cause, detail, queued, queuedMax, droppedAgoMillis, -1, PacketLoss.NONE, snapshot,
-                    null, null, 0);
         }
     }
 
@@ -397,118 +320,10 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// Progress of a snapshot transfer.
     public record SnapshotProgress(long index, long sentBytes, long totalBytes, long sinceMillis) {}
 
-    /// @deprecated Pass all components.
-    @Deprecated
-    public Evidence(long id, String clusterId, long tickMillis, int electionTicks, @Nullable String unfit, String role, long term,
-            long lead, List<Member> members, @Nullable StatusResponse status, @Nullable Election election, @Nullable Leading leading,
-            @Nullable Waiting waiting, @Nullable EntryPlace entry, Loop loop, Writer writer, List<? extends Heard> heard,
-            List<Link> links) {
-        this(id, clusterId, tickMillis, electionTicks, unfit, role, term, lead, 0, 0, members, status, election, (LeaderEvidence) leading,
-                (WaitingRequests) waiting, entry, loop, Cpu.IDLE, writer, heard.stream().map(LastHeard.class::cast).toList(), links);
-    }
-
     /// @deprecated Use [#notServingReason].
     @Deprecated
     @JsonProperty(value = "unfit", access = JsonProperty.Access.READ_ONLY)
     public @Nullable String unfit() {
         return notServingReason;
-    }
-
-    /// @deprecated Use [RefusedVote].
-    @Deprecated
-    @JsonDeserialize(as = RefusedVote.class)
-    public sealed interface Refusal permits RefusedVote {
-        long candidate();
-
-        boolean pre();
-
-        long term();
-
-        String reason();
-
-        long logTerm();
-
-        long index();
-
-        long agoMillis();
-    }
-
-    /// @deprecated Use [LeaderEvidence].
-    @Deprecated
-    @JsonDeserialize(as = LeaderEvidence.class)
-    public sealed interface Leading permits LeaderEvidence {
-        int inflightsMax();
-
-        long pendingChange();
-
-        long firstIndexOfTerm();
-
-        int readsUnconfirmed();
-
-        int readsEarly();
-
-        long transferMillis();
-
-        List<Rejection> rejections();
-
-        List<Lag> lags();
-
-        UncommittedData uncommitted();
-
-        default long uncommittedBytes() {
-            return uncommitted().uncommittedBytes();
-        }
-
-        default long uncommittedBytesMax() {
-            return uncommitted().uncommittedBytesMax();
-        }
-
-        default long limitHitAgoMillis() {
-            return uncommitted().limitHitAgoMillis();
-        }
-    }
-
-    /// @deprecated Use [WaitingRequests].
-    @Deprecated
-    @JsonDeserialize(as = WaitingRequests.class)
-    public sealed interface Waiting permits WaitingRequests {
-        int writes();
-
-        int writesHeld();
-
-        WaitingReads pendingReads();
-
-        default int reads() {
-            return pendingReads().reads();
-        }
-
-        default int readsQueued() {
-            return pendingReads().readsQueued();
-        }
-
-        default int readsAsked() {
-            return pendingReads().readsAsked();
-        }
-
-        default long readsAskedMillis() {
-            return pendingReads().readsAskedMillis();
-        }
-
-        default int readsKnown() {
-            return pendingReads().readsKnown();
-        }
-
-        default long readIndex() {
-            return pendingReads().readIndex();
-        }
-    }
-
-    /// @deprecated Use [LastHeard].
-    @Deprecated
-    @JsonDeserialize(as = LastHeard.class)
-    public sealed interface Heard permits LastHeard {
-        long peer();
-
-        long agoMillis();
     }
 }

@@ -81,12 +81,6 @@ public record FollowStatus(String state, SourceStatus source, boolean leading, l
     /// The response to a request for a switch. The [SwitchStatus] with this request answers it.
     public record SwitchRequested(long request) {}
 
-    /// Without a switch.
-    public FollowStatus(String state, SourceStatus source, boolean leading, long revision, long lagRevisions, long lagMillis,
-            @Nullable String problem, boolean verifying, @Nullable VerifyResult verification, List<String> warnings) {
-        this(state, source, leading, revision, lagRevisions, lagMillis, problem, verifying, verification, warnings, null);
-    }
-
     /// Whether the cluster is still a copy, which applies no change of a client by itself.
     public boolean refusesWrites() {
         return !state.equals(PROMOTED) && !state.equals(SWITCHED);

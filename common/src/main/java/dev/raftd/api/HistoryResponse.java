@@ -15,9 +15,4 @@ public record HistoryResponse(long revision, List<KeyChange> changes, @Nullable 
     public HistoryResponse {
         changes = List.copyOf(changes);
     }
-
-    /// The last page.
-    public HistoryResponse(long revision, List<KeyChange> changes) {
-        this(revision, changes, null);
-    }
 }

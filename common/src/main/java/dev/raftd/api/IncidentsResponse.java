@@ -25,13 +25,9 @@ public record IncidentsResponse(long id, List<Incident> incidents, List<LoadSamp
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Incident(long atMillis, String code, long member, String detail, @Nullable String detailWithKeys,
             @Nullable Long endedAfterSeconds) {
-        public Incident(long atMillis, String code, long member, String detail, @Nullable String detailWithKeys) {
-            this(atMillis, code, member, detail, detailWithKeys, null);
-        }
-
         /// An incident that concerns no key.
         public Incident(long atMillis, String code, long member, String detail) {
-            this(atMillis, code, member, detail, null);
+            this(atMillis, code, member, detail, null, null);
         }
 
         /// This incident with only one of its descriptions.
@@ -64,11 +60,6 @@ public record IncidentsResponse(long id, List<Incident> incidents, List<LoadSamp
     public record LoadSample(long atMillis, long syncMillis, List<LinkSample> links, @Nullable ActivitySample activity) {
         public LoadSample {
             links = List.copyOf(links);
-        }
-
-        /// A sample without the activity.
-        public LoadSample(long atMillis, long syncMillis, List<LinkSample> links) {
-            this(atMillis, syncMillis, links, null);
         }
     }
 

@@ -48,17 +48,15 @@ public record Journey(long index, long term, String type, @Nullable String text,
     /// @param offsetNanos how far the member's clock is ahead
     /// @param errorNanos  error bound of the offset, assuming that both clocks run at the same rate
     /// @param exchanges   number of message round trips used for the estimate
-    @SuppressWarnings("deprecation")
-    public record JourneyClock(long offsetNanos, long errorNanos, int exchanges) implements dev.raftd.api.JourneyClock {}
+    public record JourneyClock(long offsetNanos, long errorNanos, int exchanges) {}
 
     /// One member's stages of a journey.
     ///
     /// @param role   `leader` for the member that replicated the entry, otherwise `follower` or `learner`
     /// @param clock  offset from the leader's clock; null for the leader itself, or if there are too few messages for an estimate
     /// @param stages in chronological order
-    @SuppressWarnings("deprecation")
     public record JourneyMember(long id, String role, @Nullable JourneyClock clock,
-            List<JourneyStage> stages) implements dev.raftd.api.JourneyMember {
+            List<JourneyStage> stages) {
         public JourneyMember {
             stages = List.copyOf(stages);
         }
@@ -67,8 +65,7 @@ public record Journey(long index, long term, String type, @Nullable String text,
     /// A member whose stages are missing from a journey.
     ///
     /// @param reason the text after `member N: `, such as `did not answer within 1000 ms`
-    @SuppressWarnings("deprecation")
-    public record JourneyMissing(long member, String reason) implements dev.raftd.api.JourneyMissing {}
+    public record JourneyMissing(long member, String reason) {}
 
     /// How an entry was committed.
     ///
@@ -77,9 +74,8 @@ public record Journey(long index, long term, String type, @Nullable String text,
     /// @param acknowledged the voters that had the entry on disk at that time, as far as the leader knew
     /// @param voters       the voters at that time
     /// @param nanos        time of the commit
-    @SuppressWarnings("deprecation")
     public record JourneyQuorum(long closedBy, List<Long> acknowledged, List<Long> voters, List<Long> votersOutgoing,
-            long nanos) implements dev.raftd.api.JourneyQuorum {
+            long nanos) {
         public JourneyQuorum {
             acknowledged = List.copyOf(acknowledged);
             voters = List.copyOf(voters);
@@ -88,9 +84,7 @@ public record Journey(long index, long term, String type, @Nullable String text,
     }
 
     /// A step of the critical path between two stages, on one member or across members.
-    @SuppressWarnings("deprecation")
-    public record JourneyStep(@JsonUnwrapped StepStart from, @JsonUnwrapped StepEnd to) implements dev.raftd.api.JourneyStep {
-        @Override
+    public record JourneyStep(@JsonUnwrapped StepStart from, @JsonUnwrapped StepEnd to) {
         public long nanos() {
             return to.nanos - from.nanos;
         }
@@ -103,14 +97,4 @@ public record Journey(long index, long term, String type, @Nullable String text,
     /// The stage at which a step ends.
     public record StepEnd(@JsonProperty("toMember") long member, @JsonProperty("toStage") String stage, @JsonProperty("toPeer") long peer,
             @JsonProperty("toNanos") long nanos) {}
-
-    /// @deprecated Pass the records that are nested in this one.
-    @Deprecated
-    public Journey(long index, long term, String type, @Nullable String text, long leader, long startMicros, long totalNanos,
-            List<? extends dev.raftd.api.JourneyMember> members, List<? extends dev.raftd.api.JourneyStep> critical,
-            dev.raftd.api.@Nullable JourneyQuorum quorum, List<? extends dev.raftd.api.JourneyMissing> missing, List<String> notes) {
-        this(index, term, type, text, leader, startMicros, totalNanos, members.stream().map(JourneyMember.class::cast).toList(),
-                critical.stream().map(JourneyStep.class::cast).toList(), (JourneyQuorum) quorum,
-                missing.stream().map(JourneyMissing.class::cast).toList(), notes);
-    }
 }

@@ -42,9 +42,8 @@ public record JourneyPart(long member, String role, long index, long term, Strin
     ///
     /// @param sentNanos     time since the part's origin
     /// @param receivedNanos time since the part's origin
-    @SuppressWarnings("deprecation")
     public record JourneyExchange(long index, long term, long peer, long sentNanos,
-            long receivedNanos) implements dev.raftd.api.JourneyExchange {}
+            long receivedNanos) {}
 
     /// A stage of an entry's journey, as recorded by one member.
     ///
@@ -52,8 +51,7 @@ public record JourneyPart(long member, String role, long index, long term, Strin
     /// @param peer  the sender or receiver; for `committed` on the leader, the member whose acknowledgement completed the quorum; 0 for
     ///              none
     /// @param nanos time since the origin of the enclosing record
-    @SuppressWarnings("deprecation")
-    public record JourneyStage(String stage, long peer, long nanos) implements dev.raftd.api.JourneyStage {
+    public record JourneyStage(String stage, long peer, long nanos) {
         public JourneyStage {
             Objects.requireNonNull(stage);
         }

@@ -44,9 +44,8 @@ public record LiveFrame(long seq, String time, StatusResponse status, List<Membe
     ///
     /// @param type such as MsgApp
     /// @param term 0 if the type has none
-    @SuppressWarnings("deprecation")
     public record LiveMessage(String type, long from, long to, long term, boolean reject,
-            @JsonUnwrapped MessageTotal total) implements dev.raftd.api.LiveMessage {
+            @JsonUnwrapped MessageTotal total) {
         public LiveMessage {
             Objects.requireNonNull(type);
         }
@@ -69,8 +68,7 @@ public record LiveFrame(long seq, String time, StatusResponse status, List<Membe
     ///
     /// @param from the first index
     /// @param to   the last index
-    @SuppressWarnings("deprecation")
-    public record TermRun(long from, long to, long term) implements dev.raftd.api.TermRun {
+    public record TermRun(long from, long to, long term) {
         public TermRun {
             if (from > to) {
                 throw new IllegalArgumentException("the range must not be empty");

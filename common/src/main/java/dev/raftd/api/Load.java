@@ -10,7 +10,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 /// @param leases       leases that were granted
 /// @param scannedKeys  keys of large ranges that had to be sorted or filtered, whatever the size of the response
 public record Load(@JsonUnwrapped Calls calls, long writtenBytes, long readBytes, long watches, long leases, long scannedKeys) {
-    public static final Load NONE = new Load(new Calls(0, 0, 0, 0, 0), 0, 0, 0, 0);
+    public static final Load NONE = new Load(new Calls(0, 0, 0, 0, 0), 0, 0, 0, 0, 0);
     /// Moving this many bytes costs a member about as much as one small request.
     public static final int BYTES_PER_REQUEST = 4096;
     public static final int BYTES_PER_SCANNED_KEY = 16;
@@ -20,10 +20,6 @@ public record Load(@JsonUnwrapped Calls calls, long writtenBytes, long readBytes
     /// @param errors         requests that failed or were refused
     /// @param failedCompares transactions whose condition did not hold
     public record Calls(long requests, long writes, long micros, long errors, long failedCompares) {}
-
-    public Load(Calls calls, long writtenBytes, long readBytes, long watches, long leases) {
-        this(calls, writtenBytes, readBytes, watches, leases, 0);
-    }
 
     public long requests() {
         return calls.requests;

@@ -11,24 +11,12 @@ public record LogResponse(long node, RaftLogStatus log, List<LogEntry> entries, 
     /// Maximum number of entries per page, and the largest allowed `limit`.
     public static final int ENTRIES_MAX = 1_000;
 
-    /// The last page.
-    public LogResponse(long node, RaftLogStatus log, List<LogEntry> entries) {
-        this(node, log, entries, null);
-    }
-
     /// An entry of a member's log.
     ///
     /// @param type      EntryNormal, EntryConfChange or EntryConfChangeV2
     /// @param sizeBytes size of its data
     /// @param text      description of its data: a key-value command, a configuration change, or quoted bytes
     /// @param place     `stable`, `in-progress` (being written) or `unstable`
-    @SuppressWarnings("deprecation")
     public record LogEntry(long index, long term, String type, int sizeBytes, String text, String place, boolean committed,
-            boolean applied) implements dev.raftd.api.LogEntry {}
-
-    /// @deprecated Pass a [RaftLogStatus] and [LogEntry] records.
-    @Deprecated
-    public LogResponse(long node, dev.raftd.api.RaftLogStatus log, List<? extends dev.raftd.api.LogEntry> entries) {
-        this(node, (RaftLogStatus) log, entries.stream().map(LogEntry.class::cast).toList());
-    }
+            boolean applied) {}
 }

@@ -20,11 +20,6 @@ public record Member(long id, String peerUrl, @Nullable String clientUrl, boolea
         furtherClientUrls = furtherClientUrls == null ? List.of() : List.copyOf(furtherClientUrls);
     }
 
-    /// A member without a pending change.
-    public Member(long id, String peerUrl, @Nullable String clientUrl, boolean learner, boolean leader) {
-        this(id, peerUrl, clientUrl, learner, leader, null, null, List.of());
-    }
-
     /// A pending role change that the leader completes automatically.
     ///
     /// @param becomes    `voter` for a learner that is catching up, `removed` for a member that is being replaced or removed
@@ -35,16 +30,6 @@ public record Member(long id, String peerUrl, @Nullable String clientUrl, boolea
     public record PendingRole(String becomes, long replaces, long replacedBy, @Nullable String waitsFor) {
         public static final String VOTER = "voter";
         public static final String REMOVED = "removed";
-    }
-
-    /// @deprecated Pass a [PendingRole].
-    @Deprecated
-    public Member(long id, String peerUrl, @Nullable String clientUrl, boolean learner, boolean leader, @Nullable MemberProspect prospect) {
-        this(id, peerUrl, clientUrl, learner, leader,
-                prospect == null
-                        ? null
-                        : new PendingRole(prospect.becomes(), prospect.replaces(), prospect.replacedBy(), prospect.waitsFor()),
-                null, List.of());
     }
 
     /// @deprecated Use [#pendingRole].

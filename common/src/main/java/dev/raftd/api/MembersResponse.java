@@ -13,10 +13,6 @@ public record MembersResponse(String clusterId, long index, List<Member> members
         members = List.copyOf(members);
     }
 
-    public MembersResponse(String clusterId, long index, List<Member> members) {
-        this(clusterId, index, members, null);
-    }
-
     public MembersResponse withNote(@Nullable String newNote) {
         return new MembersResponse(clusterId, index, members, newNote);
     }

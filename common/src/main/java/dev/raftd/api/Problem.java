@@ -18,11 +18,6 @@ public record Problem(@JsonUnwrapped ProblemType kind, int status, String code, 
         String requestId, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Denial denial) {
     public static final String MEDIA_TYPE = "application/problem+json";
 
-    /// A problem without a denial.
-    public Problem(ProblemType kind, int status, String code, String detail, @Nullable Outcome outcome, String next, String requestId) {
-        this(kind, status, code, detail, outcome, next, requestId, null);
-    }
-
     /// Why a caller was denied. Names and keys that are long or need escapes are left out.
     ///
     /// @param keys null unless a permission on one key or range is missing
@@ -54,7 +49,7 @@ public record Problem(@JsonUnwrapped ProblemType kind, int status, String code, 
 
     /// A problem whose code is not an [ErrorCode].
     public static Problem of(int status, String code, String detail, @Nullable Outcome outcome, String next) {
-        return new Problem(new ProblemType("urn:raftd:" + code, code.replace('_', ' ')), status, code, detail, outcome, next, "");
+        return new Problem(new ProblemType("urn:raftd:" + code, code.replace('_', ' ')), status, code, detail, outcome, next, "", null);
     }
 
     /// Whether the request changed something, or may have.
@@ -68,24 +63,5 @@ public record Problem(@JsonUnwrapped ProblemType kind, int status, String code, 
 
     public Problem withDenial(@Nullable Denial lacking) {
         return new Problem(kind, status, code, detail, outcome, next, requestId, lacking);
-    }
-
-    /// @deprecated Pass a [ProblemType].
-    @Deprecated
-    public Problem(String type, String title, int status, String code, String detail, @Nullable Outcome outcome, String next,
-            String requestId) {
-        this(new ProblemType(type, title), status, code, detail, outcome, next, requestId);
-    }
-
-    /// @deprecated Use [#kind].
-    @Deprecated
-    public String type() {
-        return kind.uri();
-    }
-
-    /// @deprecated Use [#kind].
-    @Deprecated
-    public String title() {
-        return kind.title();
     }
 }

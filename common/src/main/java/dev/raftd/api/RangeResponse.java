@@ -13,12 +13,6 @@ public record RangeResponse(long index, long revision, List<KeyValue> kvs, @Null
     /// Maximum number of keys per page, and the largest allowed `limit`.
     public static final int KEYS_MAX = 1_000;
 
-    /// @deprecated Pass the token of the next page. This constructor cannot compute it, and sets one that members reject.
-    @Deprecated
-    public RangeResponse(long index, long revision, List<KeyValue> kvs, boolean more) {
-        this(index, revision, kvs, more ? "?" : null);
-    }
-
     /// @deprecated Use [#next].
     @Deprecated
     @JsonProperty(value = "more", access = JsonProperty.Access.READ_ONLY)

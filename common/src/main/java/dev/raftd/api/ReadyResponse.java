@@ -9,6 +9,5 @@ public record ReadyResponse(List<ReadyTrace> readys) {
     /// @param seq  sequence number, beginning at 1 when the member starts
     /// @param time when the core returned it, ISO-8601 with offset Z
     /// @param text several lines, each terminated by a line feed
-    @SuppressWarnings("deprecation")
-    public record ReadyTrace(long node, long seq, String time, String text) implements dev.raftd.api.ReadyTrace {}
+    public record ReadyTrace(long node, long seq, String time, String text) {}
 }

@@ -8,11 +8,6 @@ import org.jspecify.annotations.Nullable;
 /// @param growthMillis the period of [SpaceNode#growthBytes]: an hour, or less if the member started recently; 0 if it is not known yet
 /// @param partial      whether the caller may read only a part of the prefix, or none of it; null from a member of 0.6.0
 public record SpaceResponse(long member, long revision, long growthMillis, SpaceNode root, @Nullable Boolean partial) {
-    /// For a caller that may read the whole prefix.
-    public SpaceResponse(long member, long revision, long growthMillis, SpaceNode root) {
-        this(member, revision, growthMillis, root, false);
-    }
-
     /// @param prefix      ends with a separator (see [KeyPrefixes#isSeparator]), unless it is the requested prefix or a whole key
     /// @param keys        keys that exist now
     /// @param liveBytes   size of their current versions

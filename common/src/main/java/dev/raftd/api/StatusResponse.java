@@ -17,33 +17,6 @@ public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped 
         List<PeerStatus> peers, StoreStatus store, DiskStatus disk, List<Alarm> alarms, long readySeq, long uptimeMillis,
         ActivityStatus activity, @Nullable FormatStatus format, @Nullable Capacity capacity, @Nullable BackupStatus backup,
         @Nullable FollowStatus follow) {
-    /// A status of a cluster that is not a copy.
-    public StatusResponse(MemberIdentity self, RaftState raft, RaftLogStatus log, ConfigStatus config, List<PeerStatus> peers,
-            StoreStatus store, DiskStatus disk, List<Alarm> alarms, long readySeq, long uptimeMillis, ActivityStatus activity,
-            @Nullable FormatStatus format, @Nullable Capacity capacity, @Nullable BackupStatus backup) {
-        this(self, raft, log, config, peers, store, disk, alarms, readySeq, uptimeMillis, activity, format, capacity, backup, null);
-    }
-
-    /// A status without a backup.
-    public StatusResponse(MemberIdentity self, RaftState raft, RaftLogStatus log, ConfigStatus config, List<PeerStatus> peers,
-            StoreStatus store, DiskStatus disk, List<Alarm> alarms, long readySeq, long uptimeMillis, ActivityStatus activity,
-            @Nullable FormatStatus format, @Nullable Capacity capacity) {
-        this(self, raft, log, config, peers, store, disk, alarms, readySeq, uptimeMillis, activity, format, capacity, null);
-    }
-
-    /// A status without the capacity.
-    public StatusResponse(MemberIdentity self, RaftState raft, RaftLogStatus log, ConfigStatus config, List<PeerStatus> peers,
-            StoreStatus store, DiskStatus disk, List<Alarm> alarms, long readySeq, long uptimeMillis, ActivityStatus activity,
-            @Nullable FormatStatus format) {
-        this(self, raft, log, config, peers, store, disk, alarms, readySeq, uptimeMillis, activity, format, null);
-    }
-
-    /// A status without format levels.
-    public StatusResponse(MemberIdentity self, RaftState raft, RaftLogStatus log, ConfigStatus config, List<PeerStatus> peers,
-            StoreStatus store, DiskStatus disk, List<Alarm> alarms, long readySeq, long uptimeMillis, ActivityStatus activity) {
-        this(self, raft, log, config, peers, store, disk, alarms, readySeq, uptimeMillis, activity, null);
-    }
-
     /// Format levels, which determine the releases that can run in a cluster.
     ///
     /// @param level     the level of the cluster's log and snapshots
@@ -79,9 +52,8 @@ public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped 
     ///
     /// @param uncommittedBytes a leader's estimate of the payload size of its unapplied entries; 0 on other members
     /// @param lastCommit       null if this member has not committed an entry as the leader
-    @SuppressWarnings("deprecation")
     public record ActivityStatus(@JsonUnwrapped Totals totals, @JsonUnwrapped DiskTotals disk, @JsonUnwrapped MessageTotals messages,
-            @JsonUnwrapped Queues queues, long uncommittedBytes, @Nullable LastCommit lastCommit) implements dev.raftd.api.ActivityStatus {}
+            @JsonUnwrapped Queues queues, long uncommittedBytes, @Nullable LastCommit lastCommit) {}
 
     /// The last entry that this member committed as the leader.
     ///
@@ -115,17 +87,15 @@ public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped 
     public record Queues(int writesWaiting, int readsWaiting, int mailboxQueued, int logWriterQueued) {}
 
     /// The active configuration. It is joint if and only if `votersOutgoing` is not empty.
-    @SuppressWarnings("deprecation")
     public record ConfigStatus(List<Long> voters, List<Long> votersOutgoing, List<Long> learners, List<Long> learnersNext,
-            boolean autoLeave) implements dev.raftd.api.ConfigStatus {}
+            boolean autoLeave) {}
 
     /// State of a member's disk.
     ///
     /// @param full         whether writes are rejected until there is free space again
     /// @param freeBytes    usable free space, -1 if unknown
     /// @param reserveBytes space reserved for votes and snapshots on a full disk; 0 while the reserve is in use
-    @SuppressWarnings("deprecation")
-    public record DiskStatus(boolean full, long freeBytes, long reserveBytes, ScrubStatus scrub) implements dev.raftd.api.DiskStatus {}
+    public record DiskStatus(boolean full, long freeBytes, long reserveBytes, ScrubStatus scrub) {}
 
     /// Progress of the background scrub, which rereads durable data and verifies its checksums.
     ///
@@ -133,9 +103,8 @@ public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped 
     /// @param readBytes      bytes read since the member started
     /// @param passes         passes completed since the member started, all without a checksum error
     /// @param lastPassMillis completion time of the last pass, in milliseconds since 1970; 0 for none yet
-    @SuppressWarnings("deprecation")
     public record ScrubStatus(long bytesPerSecond, @JsonUnwrapped ScrubPass pass, long readBytes, long passes,
-            long lastPassMillis) implements dev.raftd.api.ScrubStatus {}
+            long lastPassMillis) {}
 
     /// The current pass of the scrub.
     ///
@@ -151,16 +120,14 @@ public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped 
     /// @param inflights       unacknowledged appends
     /// @param pendingSnapshot index of the snapshot being sent, 0 for none
     /// @param paused          whether the leader waits for a response before it sends more
-    @SuppressWarnings("deprecation")
     public record PeerStatus(long id, String state, long match, long next, int inflights, boolean inflightsFull, long inflightBytes,
             long pendingSnapshot,
-            boolean recentActive, boolean paused, boolean learner) implements dev.raftd.api.PeerStatus {}
+            boolean recentActive, boolean paused, boolean learner) {}
 
     /// Positions in a member's log, with `applied <= applying <= committed <= last` and `stable < unstableOffset`. The log may still
     /// contain entries that the snapshot covers.
-    @SuppressWarnings("deprecation")
     public record RaftLogStatus(long firstIndex, long lastIndex, @JsonUnwrapped SnapshotPosition snapshot, long committed, long applying,
-            long applied, @JsonUnwrapped StablePart stable) implements dev.raftd.api.RaftLogStatus {}
+            long applied, @JsonUnwrapped StablePart stable) {}
 
     /// The newest snapshot of a log, 0 for none.
     public record SnapshotPosition(long snapshotIndex, long snapshotTerm) {}
@@ -178,9 +145,8 @@ public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped 
     /// @param hash        hash of the store's history up to that index, 16 hex digits; equal on all members at the same index
     /// @param agreedIndex the last index at which the hashes of all reachable members were equal, 0 for none
     /// @param leases      number of leases
-    @SuppressWarnings("deprecation")
     public record StoreStatus(long revision, long keys, long index, String hash, long agreedIndex, long leases, StoreSize size,
-            WatchStatus watches) implements dev.raftd.api.StoreStatus {}
+            WatchStatus watches) {}
 
     /// Size of the store.
     ///
@@ -199,83 +165,5 @@ public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped 
     /// @param compacted      number of watches that ended because their unsent changes were compacted, since the member started
     public record WatchStatus(int count, int behind, long oldestRevision, String oldestKeys, long compacted) {
         public static final WatchStatus NONE = new WatchStatus(0, 0, 0, "", 0);
-    }
-
-    /// @deprecated Pass a [MemberIdentity] and a [RaftState].
-    @Deprecated
-    public StatusResponse(long id, String clusterId, String version, String peerUrl, String clientUrl, String dataDir, String role,
-            long term, long vote, long lead, long leadTransferee, dev.raftd.api.RaftLogStatus log, dev.raftd.api.ConfigStatus config,
-            List<? extends dev.raftd.api.PeerStatus> peers, dev.raftd.api.StoreStatus store, dev.raftd.api.DiskStatus disk,
-            List<Alarm> alarms, long readySeq, long uptimeMillis, dev.raftd.api.ActivityStatus activity) {
-        this(new MemberIdentity(id, "member-" + Long.toUnsignedString(id), clusterId, version, new Urls(peerUrl, clientUrl), dataDir),
-                new RaftState(role, term, vote, lead, leadTransferee), (RaftLogStatus) log, (ConfigStatus) config,
-                peers.stream().map(PeerStatus.class::cast).toList(), (StoreStatus) store, (DiskStatus) disk, alarms, readySeq, uptimeMillis,
-                (ActivityStatus) activity);
-    }
-
-    /// @deprecated Use [#self].
-    @Deprecated
-    public long id() {
-        return self.id();
-    }
-
-    /// @deprecated Use [#self].
-    @Deprecated
-    public String clusterId() {
-        return self.clusterId();
-    }
-
-    /// @deprecated Use [#self].
-    @Deprecated
-    public String version() {
-        return self.version();
-    }
-
-    /// @deprecated Use [#self].
-    @Deprecated
-    public String peerUrl() {
-        return self.peerUrl();
-    }
-
-    /// @deprecated Use [#self].
-    @Deprecated
-    public String clientUrl() {
-        return self.clientUrl();
-    }
-
-    /// @deprecated Use [#self].
-    @Deprecated
-    public String dataDir() {
-        return self.dataDir();
-    }
-
-    /// @deprecated Use [#raft].
-    @Deprecated
-    public String role() {
-        return raft.role();
-    }
-
-    /// @deprecated Use [#raft].
-    @Deprecated
-    public long term() {
-        return raft.term();
-    }
-
-    /// @deprecated Use [#raft].
-    @Deprecated
-    public long vote() {
-        return raft.vote();
-    }
-
-    /// @deprecated Use [#raft].
-    @Deprecated
-    public long lead() {
-        return raft.lead();
-    }
-
-    /// @deprecated Use [#raft].
-    @Deprecated
-    public long leadTransferee() {
-        return raft.leadTransferee();
     }
 }

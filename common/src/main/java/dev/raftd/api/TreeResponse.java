@@ -13,11 +13,6 @@ public record TreeResponse(long revision, List<TreeEntry> entries, @Nullable Byt
         entries = List.copyOf(entries);
     }
 
-    /// For a caller that may read the whole prefix.
-    public TreeResponse(long revision, List<TreeEntry> entries, @Nullable Bytes next) {
-        this(revision, entries, next, false);
-    }
-
     /// @param path the whole key, or the whole prefix of a folder
     /// @param keys number of keys in a folder; 1 for a key
     public record TreeEntry(Bytes path, boolean folder, long keys) {}

@@ -12,13 +12,4 @@ import org.jspecify.annotations.Nullable;
 /// @param room               null for a member before 0.6.0
 /// @param earlyCompaction    the member's newest one of the last ten minutes; null for none
 public record Workload(ClientsResponse clients, ClientsResponse hour, int watchMemoryPercent, long leasesWithoutKeys,
-        @Nullable SpaceTrend space, @Nullable ClientRoom room, @Nullable EarlyCompaction earlyCompaction) {
-    public Workload(ClientsResponse clients, ClientsResponse hour, int watchMemoryPercent, long leasesWithoutKeys,
-            @Nullable SpaceTrend space) {
-        this(clients, hour, watchMemoryPercent, leasesWithoutKeys, space, null, null);
-    }
-
-    public Workload(ClientsResponse clients, ClientsResponse hour, int watchMemoryPercent, long leasesWithoutKeys) {
-        this(clients, hour, watchMemoryPercent, leasesWithoutKeys, null);
-    }
-}
+        @Nullable SpaceTrend space, @Nullable ClientRoom room, @Nullable EarlyCompaction earlyCompaction) {}

@@ -6,7 +6,7 @@ import java.util.Locale;
 public final class BackupException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    public enum BackupFault implements Kind {
+    public enum BackupFault {
         /// The file does not start with a snapshot header.
         NOT_A_SNAPSHOT,
         /// The file was written by a newer version of raftd.
@@ -44,25 +44,5 @@ public final class BackupException extends Exception {
     /// The message, prefixed with the offset.
     public String sentence() {
         return "damaged at offset " + offset + ": " + getMessage();
-    }
-
-    /// @deprecated Use [BackupFault].
-    @Deprecated
-    public sealed interface Kind permits BackupFault {
-        Kind NOT_A_SNAPSHOT = BackupFault.NOT_A_SNAPSHOT;
-        Kind NEWER_FORMAT = BackupFault.NEWER_FORMAT;
-        Kind DAMAGED = BackupFault.DAMAGED;
-
-        String name();
-
-        int ordinal();
-
-        static Kind[] values() {
-            return BackupFault.values();
-        }
-
-        static Kind valueOf(String name) {
-            return BackupFault.valueOf(name);
-        }
     }
 }

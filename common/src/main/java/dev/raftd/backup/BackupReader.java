@@ -29,9 +29,8 @@ public final class BackupReader {
 
     /// The source of the bytes, such as a channel or a simulated file.
     @FunctionalInterface
-    public interface ByteSource extends Source {
+    public interface ByteSource {
         /// Reads at `offset` and advances the buffer; may read less than requested. Returns -1 at or beyond the end.
-        @Override
         int read(ByteBuffer buffer, long offset) throws IOException;
     }
 
@@ -184,18 +183,5 @@ public final class BackupReader {
         if (sizeBytes == UNKNOWN_SIZE ? fill(ByteBuffer.allocate(1), offset + TRAILER_BYTES) : sizeBytes != offset + TRAILER_BYTES) {
             throw BackupException.damaged(offset + TRAILER_BYTES, "unexpected data after the end of the snapshot");
         }
-    }
-
-    /// @deprecated Use [ByteSource].
-    @Deprecated
-    @FunctionalInterface
-    public interface Source {
-        int read(ByteBuffer buffer, long offset) throws IOException;
-    }
-
-    /// @deprecated Pass a [ByteSource].
-    @Deprecated
-    public BackupReader(Source source, long sizeBytes) throws IOException, BackupException {
-        this(source::read, sizeBytes);
     }
 }

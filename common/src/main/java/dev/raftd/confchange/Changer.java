@@ -11,8 +11,7 @@ import java.util.List;
 /// Computes the result of a configuration change without modifying the tracker.
 public final class Changer {
     /// The result of a configuration change: the new configuration and its members' progress.
-    @SuppressWarnings("deprecation")
-    public record Changed(TrackerConfig config, ProgressMap progress) implements dev.raftd.confchange.Changed {}
+    public record Changed(TrackerConfig config, ProgressMap progress) {}
 
     private final ProgressTracker tracker;
     private final Changed from;

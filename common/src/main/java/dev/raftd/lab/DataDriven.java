@@ -8,18 +8,17 @@ import java.util.regex.Pattern;
 /// Runs a data file's directives against a suite, and either compares their output with the file or rewrites the file.
 public final class DataDriven {
     /// The result of a data file.
-    @SuppressWarnings("deprecation")
-    public sealed interface FileResult extends dev.raftd.lab.FileResult {
+    public sealed interface FileResult {
         /// All output was as expected.
-        record Passed() implements FileResult, dev.raftd.lab.FileResult.Passed {}
+        record Passed() implements FileResult {}
 
         /// The output of a directive differed; the following directives were not run.
-        record Mismatched(DataFile.Block block, String actual) implements FileResult, dev.raftd.lab.FileResult.Mismatched {}
+        record Mismatched(DataFile.Block block, String actual) implements FileResult {}
 
         /// A directive could not be run.
         ///
         /// @param message starts with `path:line: `
-        record Aborted(String message) implements FileResult, dev.raftd.lab.FileResult.Aborted {}
+        record Aborted(String message) implements FileResult {}
     }
 
     private static final Pattern BLANK_LINE = Pattern.compile("^[\t ]*\n", Pattern.MULTILINE);

@@ -25,8 +25,7 @@ public record DataFile(String path, List<Block> blocks, List<String> rest) {
     }
 
     /// A syntax error. The message starts with `path:line: `.
-    @SuppressWarnings("deprecation")
-    public static final class DataFileException extends dev.raftd.lab.DataFileException {
+    public static final class DataFileException extends Exception {
         private static final long serialVersionUID = 1L;
 
         DataFileException(String position, String message) {

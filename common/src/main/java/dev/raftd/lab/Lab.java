@@ -17,10 +17,9 @@ import java.util.Set;
 /// saved scenario always gives the same result.
 public final class Lab {
     /// An event for diagrams of a run: a message between nodes, or a state change on one node.
-    @SuppressWarnings("deprecation")
-    public sealed interface LabEvent extends dev.raftd.lab.LabEvent {
+    public sealed interface LabEvent {
         /// What happened to a message.
-        enum MessageFate implements dev.raftd.lab.LabEvent.Fate {
+        enum MessageFate {
             DELIVERED,
             /// Dropped by a command.
             DROPPED,
@@ -29,10 +28,10 @@ public final class Lab {
             IN_FLIGHT
         }
 
-        record MessageEvent(Message message, MessageFate fate) implements LabEvent, dev.raftd.lab.LabEvent.Passed {}
+        record MessageEvent(Message message, MessageFate fate) implements LabEvent {}
 
         /// @param text such as `leader of term 2`, `commits 5`
-        record Note(long node, String text) implements LabEvent, dev.raftd.lab.LabEvent.Note {}
+        record Note(long node, String text) implements LabEvent {}
     }
 
     public static final String FIRST_BRANCH = "main";
@@ -55,7 +54,7 @@ public final class Lab {
     ///
     /// @param executed whether the line was executed, regardless of its output; if not, the state is unchanged
     /// @param text     its output, or why it was not executed
-    public record LineResult(boolean executed, String text) implements Answer {}
+    public record LineResult(boolean executed, String text) {}
 
     /// @param steps number of directives in the branch
     public record Branch(String name, int steps, boolean isCurrent) {}
@@ -242,23 +241,5 @@ public final class Lab {
         List<LabEvent> events = new ArrayList<>(suite.group.history.events());
         messages().forEach(m -> events.add(new MessageEvent(m, MessageFate.IN_FLIGHT)));
         return List.copyOf(events);
-    }
-
-    /// @deprecated Use [#makePermanent].
-    @Deprecated
-    public void keep() {
-        makePermanent();
-    }
-
-    /// @deprecated Use [LineResult].
-    @Deprecated
-    public sealed interface Answer permits LineResult {
-        boolean executed();
-
-        String text();
-
-        default boolean done() {
-            return executed();
-        }
     }
 }

@@ -15,9 +15,7 @@ import java.util.stream.Stream;
 /// Runs data files, given individually or by directory, and reports differences from the expected output.
 public final class LabRunner {
     /// The number of files in a run, and their results.
-    @SuppressWarnings("deprecation")
-    public record LabSummary(int files, int passed, int failed) implements dev.raftd.lab.LabSummary {
-        @Override
+    public record LabSummary(int files, int passed, int failed) {
         public boolean allPassed() {
             return failed == 0;
         }

@@ -23,7 +23,7 @@ public record NodeState(boolean isUp, BasicStatus basic, LogState log, long snap
         ProgressMap progress, List<ReadState> reads, int readsRequested, PendingWork work) {
 
     /// The node's pending work: whether it has a Ready, and how many operations are queued for each storage thread.
-    public record PendingWork(boolean hasReady, int append, int apply) implements Work {
+    public record PendingWork(boolean hasReady, int append, int apply) {
         public static final PendingWork NONE = new PendingWork(false, 0, 0);
     }
 
@@ -48,30 +48,5 @@ public record NodeState(boolean isUp, BasicStatus basic, LogState log, long snap
     /// Whether the entry is known to be durable.
     public boolean isStable(long index) {
         return index < log.unstable().offset();
-    }
-
-    /// @deprecated Pass a [PendingWork].
-    @Deprecated
-    public NodeState(boolean isUp, BasicStatus basic, LogState log, long snapshotTerm, List<Entry> entries, TrackerConfig config,
-            ProgressMap progress, List<ReadState> reads, int readsRequested, Work work) {
-        this(isUp, basic, log, snapshotTerm, entries, config, progress, reads, readsRequested, (PendingWork) work);
-    }
-
-    /// @deprecated Use [#readsRequested].
-    @Deprecated
-    public int readsAsked() {
-        return readsRequested;
-    }
-
-    /// @deprecated Use [PendingWork].
-    @Deprecated
-    public sealed interface Work permits PendingWork {
-        Work NONE = PendingWork.NONE;
-
-        boolean hasReady();
-
-        int append();
-
-        int apply();
     }
 }

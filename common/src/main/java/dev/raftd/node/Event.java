@@ -2,16 +2,12 @@ package dev.raftd.node;
 
 import dev.raftd.raft.RawNode;
 import dev.raftd.raft.SnapshotStatus;
-import dev.raftd.raft.StepResult;
-import dev.raftd.raftpb.ConfChangeI;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.Message;
 import java.util.List;
 import java.util.function.Consumer;
 
 /// An input that another thread passes to a node.
-///
-/// A switch over an event needs no case for the deprecated events: the build omits them from the permitted subtypes (`CompatibleClasses`).
 public sealed interface Event {
     /// Fixed overhead of an event, in addition to its payload.
     long PER_EVENT_BYTES = 64;
@@ -45,43 +41,9 @@ public sealed interface Event {
         }
     }
 
-    /// @deprecated Call [RawNode#propose] in a [LoopAction], or in [ReadyHandler#beforeReadys] for a batch.
-    @Deprecated
-    record Propose(byte[] data, Consumer<StepResult> told) implements Event {}
-
-    /// @deprecated Call [RawNode#proposeConfChange] in a [LoopAction].
-    @Deprecated
-    record ProposeConfChange(ConfChangeI change, Consumer<StepResult> told) implements Event {}
-
-    /// @deprecated Call [RawNode#readIndex] in a [LoopAction].
-    @Deprecated
-    record ReadIndex(byte[] context) implements Event {}
-
-    /// @deprecated Call [RawNode#transferLeader] in a [LoopAction].
-    @Deprecated
-    record TransferLeader(long to) implements Event {}
-
-    /// @deprecated Use [PeerUnreachable].
-    @Deprecated
-    record Unreachable(long peer) implements Event {}
-
-    /// @deprecated Use [LoopAction].
-    @Deprecated
-    record Call(Consumer<RawNode> action, long heldBytes) implements Event {
-        public Call(Consumer<RawNode> action) {
-            this(action, 0);
-        }
-    }
-
-    /// @deprecated Use [#isAboutPeer].
-    @Deprecated
-    default boolean isOfPeers() {
-        return isAboutPeer();
-    }
-
     /// Whether the event comes from another node or concerns one.
     default boolean isAboutPeer() {
-        return this instanceof Receive || this instanceof PeerUnreachable || this instanceof SnapshotSent || this instanceof Unreachable;
+        return this instanceof Receive || this instanceof PeerUnreachable || this instanceof SnapshotSent;
     }
 
     /// Approximate size of the memory that the event references.
@@ -90,11 +52,6 @@ public sealed interface Event {
             case Receive r -> entriesBytes(r.message.entries()) + r.message.context().length;
             case StorageDone _,PeerUnreachable _,SnapshotSent _ -> 0;
             case LoopAction c -> c.heldBytes;
-            case Propose p -> p.data.length;
-            case ProposeConfChange p -> p.change.context().length;
-            case ReadIndex r -> r.context.length;
-            case TransferLeader _,Unreachable _ -> 0;
-            case Call c -> c.heldBytes;
         };
     }
 

@@ -4,7 +4,6 @@ import dev.raftd.raft.RawNode;
 import dev.raftd.raft.StepResult;
 import dev.raftd.raftpb.Message;
 import java.util.List;
-import java.util.function.Supplier;
 
 /// A RawNode with a mailbox. A thread of the daemon, or the simulator, calls [#runOnce] in a loop.
 public final class Node {
@@ -12,8 +11,6 @@ public final class Node {
     private final RawNode raft;
     private final ReadyHandler handler;
     private final Mailbox mailbox;
-    private final ProposalBatches proposals;
-    private final Supplier<List<Event>> beforeReadys;
     private boolean started;
     private long nextTickNanos;
 
@@ -23,8 +20,6 @@ public final class Node {
         this.raft = raft;
         this.handler = handler;
         this.mailbox = new Mailbox(config.queuedEventsMax(), config.queuedBytesMax(), wake);
-        this.proposals = new ProposalBatches(config, raft);
-        this.beforeReadys = BeforeReadys.of(handler);
     }
 
     /// Queues an event. Any thread.
@@ -68,10 +63,8 @@ public final class Node {
         step(mail.completions());
         step(mail.peers());
         step(mail.requests());
-        proposals.flush();
         tick(nowNanos);
-        step(beforeReadys.get());
-        proposals.flush();
+        handler.beforeReadys();
         handleReadys();
         return raft.hasReady() || !mailbox.isEmpty();
     }
@@ -106,7 +99,6 @@ public final class Node {
         }
     }
 
-    @SuppressWarnings("deprecation")
     private void step(Event event) {
         switch (event) {
             case Event.Receive e -> receive(e);
@@ -117,12 +109,6 @@ public final class Node {
             case Event.PeerUnreachable e -> raft.reportUnreachable(e.peer());
             case Event.SnapshotSent e -> raft.reportSnapshot(e.peer(), e.status());
             case Event.LoopAction e -> e.action().accept(raft);
-            case Event.Propose e -> proposals.add(e);
-            case Event.ProposeConfChange e -> e.told().accept(raft.proposeConfChange(e.change()));
-            case Event.ReadIndex e -> raft.readIndex(e.context());
-            case Event.TransferLeader e -> raft.transferLeader(e.to());
-            case Event.Unreachable e -> raft.reportUnreachable(e.peer());
-            case Event.Call e -> e.action().accept(raft);
         }
     }
 

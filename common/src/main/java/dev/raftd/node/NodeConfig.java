@@ -8,20 +8,12 @@ package dev.raftd.node;
 /// @param queuedEventsMax  maximum number of queued events, separately for peers and requests
 /// @param queuedBytesMax   maximum size of queued events, separately for peers and requests; a larger event is accepted if its queue is
 ///                         empty
-/// @param batchEntriesMax  maximum number of deprecated [Event.Propose] events in one MsgProp
-/// @param batchBytesMax    maximum size of their data; a larger proposal is sent alone
 /// @param readysPerTurnMax maximum number of Readys to handle before reading the mailbox again
-public record NodeConfig(long tickNanos, int catchUpTicksMax, int queuedEventsMax, long queuedBytesMax, int batchEntriesMax,
-        long batchBytesMax, int readysPerTurnMax) {
+public record NodeConfig(long tickNanos, int catchUpTicksMax, int queuedEventsMax, long queuedBytesMax, int readysPerTurnMax) {
     public NodeConfig {
-        if (tickNanos <= 0 || catchUpTicksMax <= 0 || queuedEventsMax <= 0 || queuedBytesMax <= 0
-                || batchEntriesMax <= 0 || batchBytesMax <= 0 || readysPerTurnMax <= 0) {
+        if (tickNanos <= 0 || catchUpTicksMax <= 0 || queuedEventsMax <= 0 || queuedBytesMax <= 0 || readysPerTurnMax <= 0) {
             throw new IllegalArgumentException("node limits must be greater than 0");
         }
-    }
-
-    public NodeConfig(long tickNanos, int catchUpTicksMax, int queuedEventsMax, long queuedBytesMax, int readysPerTurnMax) {
-        this(tickNanos, catchUpTicksMax, queuedEventsMax, queuedBytesMax, 1_000, 1 << 20, readysPerTurnMax);
     }
 
     /// The default limits.

@@ -25,13 +25,7 @@ public interface ReadyHandler {
     default void stepped(Event.Receive event, StepResult result) {}
 
     /// Called after the log writer's responses were stepped.
-    default void afterStorageResponses() {
-        storageStepped();
-    }
-
-    /// @deprecated Override [#afterStorageResponses].
-    @Deprecated
-    default void storageStepped() {}
+    default void afterStorageResponses() {}
 
     /// Called when a message from another member was rejected.
     void refused(Message message, StepResult.Refused refused);

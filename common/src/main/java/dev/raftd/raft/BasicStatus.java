@@ -18,10 +18,4 @@ public record BasicStatus(long id, HardState hardState, long lead, StateType sta
     public long commit() {
         return hardState.commit();
     }
-
-    /// @deprecated Pass a [HardState].
-    @Deprecated
-    public BasicStatus(long id, long term, long vote, long commit, long lead, StateType state, long applied, long leadTransferee) {
-        this(id, new HardState(term, vote, commit), lead, state, applied, leadTransferee);
-    }
 }

@@ -66,7 +66,7 @@ public record Config(long id, int electionTick, int heartbeatTick, Storage stora
     }
 
     /// Builds a configuration; [#build] validates it.
-    public static final class ConfigBuilder extends Builder {
+    public static final class ConfigBuilder {
         private final long id;
         private Storage storage;
         private final ElectionTimeouts electionTimeouts;
@@ -93,156 +93,96 @@ public record Config(long id, int electionTick, int heartbeatTick, Storage stora
             this.electionTimeouts = electionTimeouts;
         }
 
-        @Override
         public ConfigBuilder storage(Storage v) {
             storage = v;
             return this;
         }
 
-        @Override
         public ConfigBuilder electionTick(int v) {
             electionTick = v;
             return this;
         }
 
-        @Override
         public ConfigBuilder heartbeatTick(int v) {
             heartbeatTick = v;
             return this;
         }
 
-        @Override
         public ConfigBuilder applied(long v) {
             applied = v;
             return this;
         }
 
-        @Override
         public ConfigBuilder asyncStorageWrites(boolean v) {
             asyncStorageWrites = v;
             return this;
         }
 
-        @Override
         public ConfigBuilder maxSizePerMsg(long v) {
             maxSizePerMsg = v;
             return this;
         }
 
-        @Override
         public ConfigBuilder maxCommittedSizePerReady(long v) {
             maxCommittedSizePerReady = v;
             return this;
         }
 
-        @Override
         public ConfigBuilder maxUncommittedEntriesSize(long v) {
             maxUncommittedEntriesSize = v;
             return this;
         }
 
-        @Override
         public ConfigBuilder maxInflightMsgs(int v) {
             maxInflightMsgs = v;
             return this;
         }
 
-        @Override
         public ConfigBuilder maxInflightBytes(long v) {
             maxInflightBytes = v;
             return this;
         }
 
-        @Override
         public ConfigBuilder checkQuorum(boolean v) {
             checkQuorum = v;
             return this;
         }
 
-        @Override
         public ConfigBuilder preVote(boolean v) {
             preVote = v;
             return this;
         }
 
-        @Override
         public ConfigBuilder readOnlyOption(ReadOnlyOption v) {
             readOnlyOption = v;
             return this;
         }
 
-        @Override
         public ConfigBuilder logger(Logger v) {
             logger = v;
             return this;
         }
 
-        @Override
         public ConfigBuilder disableProposalForwarding(boolean v) {
             disableProposalForwarding = v;
             return this;
         }
 
-        @Override
         public ConfigBuilder disableConfChangeValidation(boolean v) {
             disableConfChangeValidation = v;
             return this;
         }
 
-        @Override
         public ConfigBuilder stepDownOnRemoval(boolean v) {
             stepDownOnRemoval = v;
             return this;
         }
 
-        @Override
         public Config build() {
             return new Config(id, electionTick, heartbeatTick, storage, applied, asyncStorageWrites, maxSizePerMsg,
                     maxCommittedSizePerReady, maxUncommittedEntriesSize, maxInflightMsgs, maxInflightBytes, checkQuorum, preVote,
                     readOnlyOption, electionTimeouts, logger == null ? Logger.SILENT : logger, disableProposalForwarding,
                     disableConfChangeValidation, stepDownOnRemoval);
         }
-    }
-
-    /// @deprecated Use [ConfigBuilder].
-    @Deprecated
-    public abstract static sealed class Builder permits ConfigBuilder {
-        private Builder() {}
-
-        public abstract Builder storage(Storage v);
-
-        public abstract Builder electionTick(int v);
-
-        public abstract Builder heartbeatTick(int v);
-
-        public abstract Builder applied(long v);
-
-        public abstract Builder asyncStorageWrites(boolean v);
-
-        public abstract Builder maxSizePerMsg(long v);
-
-        public abstract Builder maxCommittedSizePerReady(long v);
-
-        public abstract Builder maxUncommittedEntriesSize(long v);
-
-        public abstract Builder maxInflightMsgs(int v);
-
-        public abstract Builder maxInflightBytes(long v);
-
-        public abstract Builder checkQuorum(boolean v);
-
-        public abstract Builder preVote(boolean v);
-
-        public abstract Builder readOnlyOption(ReadOnlyOption v);
-
-        public abstract Builder logger(Logger v);
-
-        public abstract Builder disableProposalForwarding(boolean v);
-
-        public abstract Builder disableConfChangeValidation(boolean v);
-
-        public abstract Builder stepDownOnRemoval(boolean v);
-
-        public abstract Config build();
     }
 }

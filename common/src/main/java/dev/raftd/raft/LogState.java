@@ -19,42 +19,4 @@ public record LogState(long firstIndex, long lastIndex, long committed, long app
     /// @param snapshotIndex      index of a received snapshot that is not installed yet, 0 for none
     /// @param snapshotInProgress whether that snapshot is being installed
     public record UnstableState(long offset, long offsetInProgress, int length, long snapshotIndex, boolean snapshotInProgress) {}
-
-    /// @deprecated Pass an [UnstableState].
-    @Deprecated
-    public LogState(long firstIndex, long lastIndex, long committed, long applying, long applied, long unstableOffset,
-            long unstableOffsetInProgress, int unstableLength, long unstableSnapshotIndex, boolean snapshotInProgress) {
-        this(firstIndex, lastIndex, committed, applying, applied,
-                new UnstableState(unstableOffset, unstableOffsetInProgress, unstableLength, unstableSnapshotIndex, snapshotInProgress));
-    }
-
-    /// @deprecated Use [#unstable].
-    @Deprecated
-    public long unstableOffset() {
-        return unstable.offset();
-    }
-
-    /// @deprecated Use [#unstable].
-    @Deprecated
-    public long unstableOffsetInProgress() {
-        return unstable.offsetInProgress();
-    }
-
-    /// @deprecated Use [#unstable].
-    @Deprecated
-    public int unstableLength() {
-        return unstable.length();
-    }
-
-    /// @deprecated Use [#unstable].
-    @Deprecated
-    public long unstableSnapshotIndex() {
-        return unstable.snapshotIndex();
-    }
-
-    /// @deprecated Use [#unstable].
-    @Deprecated
-    public boolean snapshotInProgress() {
-        return unstable.snapshotInProgress();
-    }
 }

@@ -18,7 +18,7 @@ public final class MemoryStorage implements Storage {
     private static final int CAPACITY_MIN = 16;
 
     /// The result of a write.
-    public enum AppendOutcome implements Outcome {
+    public enum AppendOutcome {
         DONE("ok"),
         COMPACTED("requested index is unavailable due to compaction"),
         SNAPSHOT_OUT_OF_DATE("requested index is older than the existing snapshot");
@@ -169,25 +169,5 @@ public final class MemoryStorage implements Storage {
     private void replaceArray(Entry[] newArray, int newEnd) {
         array = newArray;
         end = newEnd;
-    }
-
-    /// @deprecated Use [AppendOutcome].
-    @Deprecated
-    public sealed interface Outcome permits AppendOutcome {
-        Outcome DONE = AppendOutcome.DONE;
-        Outcome COMPACTED = AppendOutcome.COMPACTED;
-        Outcome SNAPSHOT_OUT_OF_DATE = AppendOutcome.SNAPSHOT_OUT_OF_DATE;
-
-        String name();
-
-        int ordinal();
-
-        static Outcome[] values() {
-            return AppendOutcome.values();
-        }
-
-        static Outcome valueOf(String name) {
-            return AppendOutcome.valueOf(name);
-        }
     }
 }

@@ -38,20 +38,14 @@ public record NodeImage(long term, long vote, long lead, int electionElapsed, in
     public record WaitingRead(Message request, long index) {}
 
     /// @param applyingBytes encoded size of the entries being applied
-    public record Log(long committed, long applying, long applied, long applyingBytes, boolean applyingPaused, UnstableImage unstable) {
-        /// @deprecated Pass an [UnstableImage].
-        @Deprecated
-        public Log(long committed, long applying, long applied, long applyingBytes, boolean applyingPaused, Tail unstable) {
-            this(committed, applying, applied, applyingBytes, applyingPaused, (UnstableImage) unstable);
-        }
-    }
+    public record Log(long committed, long applying, long applied, long applyingBytes, boolean applyingPaused, UnstableImage unstable) {}
 
     /// The unstable part of the log.
     public record UnstableImage(@Nullable Snapshot snapshot, boolean snapshotInProgress, long offset, long offsetInProgress,
-            List<Entry> entries) implements Tail {}
+            List<Entry> entries) {}
 
     /// @param votes responses in the current election
-    public record GroupImage(TrackerConfig config, ProgressMap progress, SortedMap<Long, Vote> votes) implements Group {}
+    public record GroupImage(TrackerConfig config, ProgressMap progress, SortedMap<Long, Vote> votes) {}
 
     /// Output for the next Ready.
     public record Outgoing(List<Message> messages, List<Message> messagesAfterAppend, List<ReadState> readStates) {}
@@ -62,87 +56,4 @@ public record NodeImage(long term, long vote, long lead, int electionElapsed, in
     /// @param committedEntries entries being applied
     public record LastReady(SoftState softState, HardState hardState, List<Message> ownMessages, boolean appended, long nodeTermAtReady,
             EntryId appendedLast, @Nullable Snapshot appendedSnapshot, List<Entry> committedEntries) {}
-
-    /// @deprecated Pass a [RoleImage] and a [LastReady].
-    @Deprecated
-    public NodeImage(long term, long vote, long lead, int electionElapsed, int randomizedElectionTimeout, Part part, Log log, Group group,
-            Outgoing outgoing, HandedOut handedOut) {
-        this(term, vote, lead, electionElapsed, randomizedElectionTimeout, roleOf(part), log, (GroupImage) group, outgoing,
-                new LastReady(handedOut.softState, handedOut.hardState, handedOut.ownMessages, handedOut.appended, handedOut.appendedInTerm,
-                        handedOut.appendedLast, handedOut.appendedSnapshot, handedOut.committedEntries));
-    }
-
-    private static RoleImage roleOf(Part part) {
-        return switch (part) {
-            case Following _ -> new FollowerImage();
-            case Campaigning c -> new CandidateImage(c.pre, c.hasOwnVote);
-            case Leading l ->
-                new LeaderImage(l.pendingConfIndex, l.transferee, l.uncommittedBytes, l.heartbeatElapsed, l.earlyReads, l.reads);
-        };
-    }
-
-    /// @deprecated Use [#role].
-    @Deprecated
-    public Part part() {
-        return switch (role) {
-            case FollowerImage _ -> new Following();
-            case CandidateImage c -> new Campaigning(c.pre, c.hasOwnVote);
-            case LeaderImage l ->
-                new Leading(l.pendingConfIndex, l.transferee, l.uncommittedBytes, l.heartbeatElapsed, l.earlyReads, l.reads);
-        };
-    }
-
-    /// @deprecated Use [#lastReady].
-    @Deprecated
-    public HandedOut handedOut() {
-        return new HandedOut(lastReady.softState, lastReady.hardState, lastReady.ownMessages, lastReady.appended, lastReady.nodeTermAtReady,
-                lastReady.appendedLast, lastReady.appendedSnapshot, lastReady.committedEntries);
-    }
-
-    /// @deprecated Use [RoleImage].
-    @Deprecated
-    public sealed interface Part {}
-
-    /// @deprecated Use [FollowerImage].
-    @Deprecated
-    public record Following() implements Part {}
-
-    /// @deprecated Use [CandidateImage].
-    @Deprecated
-    public record Campaigning(boolean pre, boolean hasOwnVote) implements Part {}
-
-    /// @deprecated Use [LeaderImage].
-    @Deprecated
-    public record Leading(long pendingConfIndex, long transferee, long uncommittedBytes, int heartbeatElapsed, List<Message> earlyReads,
-            Reads reads) implements Part {}
-
-    /// @deprecated Use [LastReady].
-    @Deprecated
-    public record HandedOut(SoftState softState, HardState hardState, List<Message> ownMessages, boolean appended, long appendedInTerm,
-            EntryId appendedLast, @Nullable Snapshot appendedSnapshot, List<Entry> committedEntries) {}
-
-    /// @deprecated Use [UnstableImage].
-    @Deprecated
-    public sealed interface Tail permits UnstableImage {
-        @Nullable
-        Snapshot snapshot();
-
-        boolean snapshotInProgress();
-
-        long offset();
-
-        long offsetInProgress();
-
-        List<Entry> entries();
-    }
-
-    /// @deprecated Use [GroupImage].
-    @Deprecated
-    public sealed interface Group permits GroupImage {
-        TrackerConfig config();
-
-        ProgressMap progress();
-
-        SortedMap<Long, Vote> votes();
-    }
 }

@@ -478,28 +478,4 @@ public final class RawNode {
     public long term(long index) {
         return raftLog.term(index);
     }
-
-    /// @deprecated Use [#observe].
-    @Deprecated
-    public void witness(Witness witness) {
-        observe(Witness.NONE.equals(witness) ? InputObserver.NONE : witness);
-    }
-
-    /// @deprecated Use [#replayRequest].
-    @Deprecated
-    public StepResult repeat(Message recorded) {
-        return replayRequest(recorded);
-    }
-
-    /// @deprecated Use [#diagnostics].
-    @Deprecated
-    public Insight insight() {
-        return Insight.of(diagnostics());
-    }
-
-    /// @deprecated Use [#withProgress(ProgressMap.ProgressVisitor)].
-    @Deprecated
-    public void withProgress(ProgressMap.Visitor visitor) {
-        raft.tracker.visit(visitor);
-    }
 }

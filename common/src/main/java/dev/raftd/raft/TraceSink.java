@@ -46,23 +46,11 @@ public interface TraceSink {
     void committed();
 
     /// A leader is about to append entries.
-    default void replicating(List<Entry> entries) {
-        replicates(entries);
-    }
+    default void replicating(List<Entry> entries) {}
 
     void confChangeProposed(ConfChangeV2 change);
 
-    default void confChangeApplied() {
-        configured();
-    }
+    default void confChangeApplied() {}
 
     void ready();
-
-    /// @deprecated Override [#replicating].
-    @Deprecated
-    default void replicates(List<Entry> entries) {}
-
-    /// @deprecated Override [#confChangeApplied].
-    @Deprecated
-    default void configured() {}
 }

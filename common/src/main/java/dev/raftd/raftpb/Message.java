@@ -44,7 +44,7 @@ public record Message(MessageType type, long to, long from, long term, long logT
     }
 
     /// Builds a message; unset fields are zero, false or empty.
-    public static final class MessageBuilder extends Builder {
+    public static final class MessageBuilder {
         private final MessageType type;
         private long to;
         private long from;
@@ -64,124 +64,76 @@ public record Message(MessageType type, long to, long from, long term, long logT
             this.type = type;
         }
 
-        @Override
         public MessageBuilder to(long v) {
             to = v;
             return this;
         }
 
-        @Override
         public MessageBuilder from(long v) {
             from = v;
             return this;
         }
 
-        @Override
         public MessageBuilder term(long v) {
             term = v;
             return this;
         }
 
-        @Override
         public MessageBuilder logTerm(long v) {
             logTerm = v;
             return this;
         }
 
-        @Override
         public MessageBuilder index(long v) {
             index = v;
             return this;
         }
 
         /// Does not copy the list, which must not change afterwards.
-        @Override
         public MessageBuilder entries(List<Entry> v) {
             entries = v;
             return this;
         }
 
-        @Override
         public MessageBuilder commit(long v) {
             commit = v;
             return this;
         }
 
-        @Override
         public MessageBuilder snapshot(@Nullable Snapshot v) {
             snapshot = v;
             return this;
         }
 
-        @Override
         public MessageBuilder reject(boolean v) {
             reject = v;
             return this;
         }
 
-        @Override
         public MessageBuilder rejectHint(long v) {
             rejectHint = v;
             return this;
         }
 
-        @Override
         public MessageBuilder context(byte[] v) {
             context = v;
             return this;
         }
 
-        @Override
         public MessageBuilder vote(long v) {
             vote = v;
             return this;
         }
 
         /// Does not copy the list, which must not change afterwards.
-        @Override
         public MessageBuilder responses(List<Message> v) {
             responses = v;
             return this;
         }
 
-        @Override
         public Message build() {
             return new Message(type, to, from, term, logTerm, index, entries, commit, snapshot, reject, rejectHint, context, vote,
                     responses);
         }
-    }
-
-    /// @deprecated Use [MessageBuilder].
-    @Deprecated
-    public abstract static sealed class Builder permits MessageBuilder {
-        private Builder() {}
-
-        public abstract Builder to(long v);
-
-        public abstract Builder from(long v);
-
-        public abstract Builder term(long v);
-
-        public abstract Builder logTerm(long v);
-
-        public abstract Builder index(long v);
-
-        public abstract Builder entries(List<Entry> v);
-
-        public abstract Builder commit(long v);
-
-        public abstract Builder snapshot(@Nullable Snapshot v);
-
-        public abstract Builder reject(boolean v);
-
-        public abstract Builder rejectHint(long v);
-
-        public abstract Builder context(byte[] v);
-
-        public abstract Builder vote(long v);
-
-        public abstract Builder responses(List<Message> v);
-
-        public abstract Message build();
     }
 }

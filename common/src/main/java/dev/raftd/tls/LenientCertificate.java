@@ -131,7 +131,7 @@ final class LenientCertificate extends X509Certificate {
     }
 
     @Override
-    @Deprecated
+    @SuppressWarnings("deprecation") // abstract in the JDK
     public Principal getIssuerDN() {
         return parsed().issuer;
     }
@@ -142,7 +142,7 @@ final class LenientCertificate extends X509Certificate {
     }
 
     @Override
-    @Deprecated
+    @SuppressWarnings("deprecation") // abstract in the JDK
     public Principal getSubjectDN() {
         return parsed().subject;
     }

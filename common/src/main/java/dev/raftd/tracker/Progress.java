@@ -242,10 +242,4 @@ public final class Progress {
         }
         return text.toString();
     }
-
-    /// @deprecated Use [#restoreState].
-    @Deprecated
-    public void resumeState(ProgressState savedState, long snapshotIndex) {
-        restoreState(savedState, snapshotIndex);
-    }
 }

@@ -17,8 +17,7 @@ public final class ProgressMap {
 
     /// Receives a node's id and progress.
     @FunctionalInterface
-    public interface ProgressVisitor extends Visitor {
-        @Override
+    public interface ProgressVisitor {
         void visit(long id, Progress progress);
     }
 
@@ -81,18 +80,5 @@ public final class ProgressMap {
         StringBuilder text = new StringBuilder();
         visit((id, progress) -> text.append(Long.toUnsignedString(id)).append(": ").append(progress).append('\n'));
         return text.toString();
-    }
-
-    /// @deprecated Use [ProgressVisitor].
-    @Deprecated
-    @FunctionalInterface
-    public interface Visitor {
-        void visit(long id, Progress progress);
-    }
-
-    /// @deprecated Use [#visit(ProgressVisitor)].
-    @Deprecated
-    public void visit(Visitor visitor) {
-        visit(visitor::visit);
     }
 }

@@ -16,8 +16,7 @@ public final class ProgressTracker {
     ///
     /// @param granted  number of voters that granted their vote
     /// @param rejected number of voters that rejected the request
-    @SuppressWarnings("deprecation")
-    public record VoteTally(int granted, int rejected, VoteResult result) implements dev.raftd.tracker.VoteTally {}
+    public record VoteTally(int granted, int rejected, VoteResult result) {}
 
     private final int maxInflight;
     private final long maxInflightBytes;
@@ -133,23 +132,5 @@ public final class ProgressTracker {
 
     private Vote vote(long id) {
         return votes.getOrDefault(id, Vote.MISSING);
-    }
-
-    /// @deprecated Use [#visit(ProgressMap.ProgressVisitor)].
-    @Deprecated
-    public void visit(ProgressMap.Visitor visitor) {
-        progress.visit(visitor);
-    }
-
-    /// @deprecated Use the voters of [#config].
-    @Deprecated
-    public boolean isSingleton() {
-        return config.voters().incoming().size() == 1 && !config.isJoint();
-    }
-
-    /// @deprecated Use the learners of [#config].
-    @Deprecated
-    public NodeIds learnerNodes() {
-        return config.learners();
     }
 }

@@ -44,10 +44,4 @@ public record Cause(CauseCode code, long member, String sentence, String next, L
     Cause withDelay(long millis) {
         return new Cause(code, member, sentence, next, evidence, millis);
     }
-
-    /// @deprecated Pass `delayMillis`.
-    @Deprecated
-    public Cause(CauseCode code, long member, String sentence, String next, List<String> evidence) {
-        this(code, member, sentence, next, evidence, 0);
-    }
 }

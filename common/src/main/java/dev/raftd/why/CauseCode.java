@@ -145,10 +145,6 @@ public enum CauseCode {
     NOT_THERE("omit INDEX to ask about the newest entry"),
     NOTHING_WAITS("nothing");
 
-    /// @deprecated Use [#CLIENT_PORT_SILENT].
-    @Deprecated
-    public static final CauseCode LEADER_SILENT = CLIENT_PORT_SILENT;
-
     private final String next;
 
     CauseCode(String next) {
@@ -175,7 +171,7 @@ public enum CauseCode {
     /// Also accepts the deprecated code `leader_silent`.
     public static Optional<CauseCode> of(String code) {
         if (code.equals("leader_silent")) {
-            return Optional.of(LEADER_SILENT);
+            return Optional.of(CLIENT_PORT_SILENT);
         }
         return Stream.of(values()).filter(c -> c.toString().equals(code)).findFirst();
     }

@@ -64,9 +64,8 @@ public record Diagnosis(long index, String answer, boolean healthy, List<String>
     /// @param has     whether it is known to have done what the entry or read needs
     /// @param unknown whether it may have done that, but has not reported its state
     /// @param code    the reason why it has not, or why that is unknown; null if there is none
-    @SuppressWarnings("deprecation")
     public record VoterReason(long id, boolean has, boolean unknown, @Nullable CauseCode code,
-            String sentence) implements dev.raftd.why.VoterReason {
+            String sentence) {
         public VoterReason(long id, boolean has, @Nullable CauseCode code, String sentence) {
             this(id, has, false, code, sentence);
         }

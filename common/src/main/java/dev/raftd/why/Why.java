@@ -56,16 +56,6 @@ public final class Why {
         return SeparateClusters.addTo(question instanceof WhyQuestion.Newest ? RefusedWrites.addTo(placed, state) : placed, survey);
     }
 
-    /// @deprecated Use [#diagnose(ClusterEvidence, WhyQuestion)].
-    @Deprecated
-    public static Diagnosis diagnose(Survey survey, Question question) {
-        return diagnose(new ClusterEvidence(survey.evidence(), survey.silent().stream().map(Silent::delegate).toList()), switch (question) {
-            case Question.Newest _ -> new WhyQuestion.Newest();
-            case Question.Entry(long index) -> new WhyQuestion.AboutEntry(index);
-            case Question.Read _ -> new WhyQuestion.AboutReads();
-        });
-    }
-
     private static Diagnosis ranked(ClusterState state, Diagnosis diagnosis) {
         List<Cause> causes = new ArrayList<>(diagnosis.causes());
         // a learner never delays writes

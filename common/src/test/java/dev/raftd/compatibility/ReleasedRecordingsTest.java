@@ -10,6 +10,7 @@ import dev.raftd.recording.RecordingException;
 import dev.raftd.recording.Replay;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -17,7 +18,8 @@ class ReleasedRecordingsTest {
     @ParameterizedTest
     @ValueSource(strings = {"77fb2349", "cf918151", "0.6.0"})
     void everyEventReplaysWithoutADifference(String commit) throws IOException, RecordingException {
-        Recording recording = Recording.parse(Files.readAllBytes(Libraries.resource(commit, "m1.rec")));
+        Path file = Path.of(System.getProperty("top.dir"), "common/src/test/resources/releases", commit, "m1.rec");
+        Recording recording = Recording.parse(Files.readAllBytes(file));
         Replay replay = new Replay(recording);
         long events = 0;
         boolean hasBacklog = false;

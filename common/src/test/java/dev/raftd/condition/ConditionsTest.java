@@ -60,15 +60,16 @@ class ConditionsTest {
 
     @Test
     void alarmsOfOtherReleasesAreKnownByTheirCode() {
-        assertThat(Effects.of(new Alarm("state_differs", "", ""))).isEqualTo(Effects.STORES_DIFFER);
+        assertThat(Effects.of(new Alarm("state_differs", "", "", null, null))).isEqualTo(Effects.STORES_DIFFER);
         assertThat(Effects.of(new Alarm("store_full", "", "", "a_later_kind", Map.of()))).isEqualTo(Effects.STORE_FULL);
-        assertThat(Effects.of(new Alarm("a_later_code", "", ""))).isEqualTo(Effects.UNKNOWN);
+        assertThat(Effects.of(new Alarm("a_later_code", "", "", null, null))).isEqualTo(Effects.UNKNOWN);
     }
 
     @Test
     void theFactsOfAnOlderMembersMoveComeFromItsSentences() {
         Alarm older = new Alarm("member_moved", "member 2 has moved: its peer URL http://b:1 differs from the stored one, http://a:1",
-                "restart it at the stored URL or, if the move is intended, run on its machine: raftd recover move '/Bob'\\''s data'");
+                "restart it at the stored URL or, if the move is intended, run on its machine: raftd recover move '/Bob'\\''s data'", null,
+                null);
         assertThat(AlarmText.facts(older, MemberCondition.Moved.class)).extracting("actualUrl", "dataDir")
                 .containsExactly("http://b:1", "/Bob's data");
     }

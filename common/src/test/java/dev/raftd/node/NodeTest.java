@@ -141,21 +141,6 @@ class NodeTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void deprecatedProposalsOfATurnAreBatchedUpToTheLimits() {
-        Node node = node(3, new NodeConfig(TICK, 2, 100, 1 << 20, 3, 10, 16));
-        node.offer(new Event.Receive(Message.builder(MessageType.MSG_HEARTBEAT).from(2).to(1).term(2).build()));
-        List<StepResult> results = new ArrayList<>();
-        for (int size : new int[]{1, 1, 1, 1, 9, 20, 1}) {
-            node.offer(new Event.Propose(new byte[size], results::add));
-        }
-        run(node);
-        assertThat(handler.sent).filteredOn(m -> m.type() == MessageType.MSG_PROP).extracting(m -> m.entries().size())
-                .containsExactly(3, 2, 1, 1);
-        assertThat(results).hasSize(7);
-    }
-
-    @Test
     void aFullMailboxRefusesRequestsButAcceptsCompletions() {
         Node node = node(3, new NodeConfig(TICK, 2, 2, 1 << 20, 16));
         assertThat(node.offer(new Event.PeerUnreachable(2))).isTrue();

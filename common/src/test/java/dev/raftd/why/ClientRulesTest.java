@@ -23,11 +23,11 @@ final class ClientRulesTest {
     private static final ClientLoad NEIGHBOUR = new ClientLoad(new ClientId("app", ""), writes(100, 100, 2), 0, null, null, null);
 
     private static Load writes(long count, long bytes, long millis) {
-        return new Load(new Load.Calls(count, count, count * millis * 1_000, 0, 0), count * bytes, 0, 0, 0);
+        return new Load(new Load.Calls(count, count, count * millis * 1_000, 0, 0), count * bytes, 0, 0, 0, 0);
     }
 
     private static Load reads(long count, long bytes, long millis) {
-        return new Load(new Load.Calls(count, 0, count * millis * 1_000, 0, 0), 0, count * bytes, 0, 0);
+        return new Load(new Load.Calls(count, 0, count * millis * 1_000, 0, 0), 0, count * bytes, 0, 0, 0);
     }
 
     private static ClientLoad suspect(Load load) {
@@ -35,20 +35,20 @@ final class ClientRulesTest {
     }
 
     private static ClientLoad watcher(long watches) {
-        return new ClientLoad(SUSPECT, new Load(Load.NONE.calls(), 0, 0, watches, 0), watches, null, null, PREFIX);
+        return new ClientLoad(SUSPECT, new Load(Load.NONE.calls(), 0, 0, watches, 0, 0), watches, null, null, PREFIX);
     }
 
     private static ClientLoad refused(long requests, long errors, String code) {
-        return new ClientLoad(SUSPECT, new Load(new Load.Calls(requests, requests, 0, errors, 0), 0, 0, 0, 0), 0, PREFIX, code, null);
+        return new ClientLoad(SUSPECT, new Load(new Load.Calls(requests, requests, 0, errors, 0), 0, 0, 0, 0, 0), 0, PREFIX, code, null);
     }
 
     private static ClientsResponse counts(List<HotKey> hotKeys, ClientLoad... rows) {
         return new ClientsResponse(List.of(1L), List.of(), 10_000, Stream.of(rows).map(ClientLoad::load).reduce(Load.NONE, Load::plus),
-                Stream.of(rows).mapToLong(ClientLoad::openWatches).sum(), 0, List.of(rows), List.of(), hotKeys);
+                Stream.of(rows).mapToLong(ClientLoad::openWatches).sum(), 0, List.of(rows), List.of(), hotKeys, false);
     }
 
     private static Workload workload(ClientsResponse counts, int watchMemoryPercent, long leasesWithoutKeys) {
-        return new Workload(counts, counts, watchMemoryPercent, leasesWithoutKeys, null);
+        return new Workload(counts, counts, watchMemoryPercent, leasesWithoutKeys, null, null, null);
     }
 
     private static Workload workload(ClientLoad... rows) {
@@ -91,7 +91,7 @@ final class ClientRulesTest {
         Bytes prefix = text == null ? null : Bytes.utf8(text);
         for (Load load : List.of(writes(80_000, 256, 100), reads(80_000, 256, 100), reads(30, 20 << 20, 300),
                 reads(1_000, 100, 600).plus(new Load(Load.NONE.calls(), 0, 0, 0, 0, 100_000_000)),
-                new Load(Load.NONE.calls(), 0, 0, 45_000, 0), new Load(Load.NONE.calls(), 0, 0, 0, 30_000))) {
+                new Load(Load.NONE.calls(), 0, 0, 45_000, 0, 0), new Load(Load.NONE.calls(), 0, 0, 0, 30_000, 0))) {
             ClientLoad row = new ClientLoad(server, load, load.watches(), prefix, null, prefix);
             assertThat(problems(workload(counts(List.of(), row), 0, load.leases()))).singleElement().satisfies(
                     finding -> assertThat(finding.next()).contains("Kubernetes").doesNotContain("raftctl limit", "that client"));
@@ -201,7 +201,7 @@ final class ClientRulesTest {
 
     @Test
     void leasesAreALeakOnlyWithoutKeys() {
-        ClientsResponse grants = counts(List.of(), suspect(new Load(new Load.Calls(30_000, 30_000, 0, 0, 0), 0, 0, 0, 30_000)));
+        ClientsResponse grants = counts(List.of(), suspect(new Load(new Load.Calls(30_000, 30_000, 0, 0, 0), 0, 0, 0, 30_000, 0)));
         assertThat(problems(workload(grants, 0, 0))).isEmpty();
         only(CauseCode.LEASE_LEAK, workload(grants, 0, 29_000));
         assertThat(problems(workload(counts(List.of(), NEIGHBOUR), 0, 29_000))).as("a member that granted none").isEmpty();
@@ -236,7 +236,7 @@ final class ClientRulesTest {
     @Test
     void clientThatRetriesSlowlyIsFoundByItsHour() {
         only(CauseCode.REQUESTS_REFUSED, new Workload(counts(List.of(), refused(1, 1, "unauthenticated")),
-                counts(List.of(), refused(30, 30, "unauthenticated")), 0, 0, null));
+                counts(List.of(), refused(30, 30, "unauthenticated")), 0, 0, null, null, null));
     }
 
     @Test
@@ -251,7 +251,7 @@ final class ClientRulesTest {
     @Test
     void clientComesBeforeTheMemoryThatItUses() {
         EvidenceBuilder leader = new EvidenceBuilder(1);
-        leader.cpu = new Evidence.Cpu(0, 0, 0, 4_000, 0, 0, 0, 90);
+        leader.cpu = new Evidence.Cpu(0, 0, 0, 4_000, 0, 0, 0, 90, null);
         Diagnosis diagnosis = diagnose(leader, workload(suspect(reads(30, 20 << 20, 300))));
         assertThat(diagnosis.causes()).extracting(Cause::code).startsWith(CauseCode.HEAVY_READS).contains(CauseCode.MEMORY_SHORT);
         assertThat(diagnosis.healthy()).isFalse();

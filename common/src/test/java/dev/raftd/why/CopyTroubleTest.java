@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class CopyTroubleTest extends ThreeMembers {
     private static FollowStatus follow(String state, boolean leading, long lagMillis, String problem) {
         return new FollowStatus(state, new FollowStatus.SourceStatus(List.of("http://source"), "c2", null, 9, 0), leading, 7, 0, lagMillis,
-                problem, false, null, List.of());
+                problem, false, null, List.of(), null);
     }
 
     private void all(String state, String problem) {
@@ -124,13 +124,13 @@ class CopyTroubleTest extends ThreeMembers {
         assertThat(newest().headline()).isEqualTo("this cluster has switched, but its source needs attention: lease 1 is kept alive");
         assertThat(newest().first().next()).isEqualTo("move that client");
         assertThat(severity()).isEqualTo(HealthCheck.Severity.WARNING);
-        one.alarms = List.of(new Alarm("store_full", "the store is full", "delete keys"));
+        one.alarms = List.of(new Alarm("store_full", "the store is full", "delete keys", null, null));
         assertThat(newest().first().next()).startsWith("delete keys");
     }
 
     @Test
     void onlyAPromotedCopyIsAdvisedToDeleteKeys() {
-        one.alarms = List.of(new Alarm("store_full", "the store is full", "delete keys"));
+        one.alarms = List.of(new Alarm("store_full", "the store is full", "delete keys", null, null));
         assertThat(newest().first().code()).isEqualTo(CauseCode.STORE_FULL);
         assertThat(newest().first().next()).startsWith("restart each member of the copy with a larger --quota");
         all(FollowStatus.PROMOTED, null);
@@ -143,7 +143,7 @@ class CopyTroubleTest extends ThreeMembers {
         for (String state : List.of(FollowStatus.STANDBY, FollowStatus.FORWARDING)) {
             all(state, null);
             one.follow = new FollowStatus(state, one.follow.source(), true, 7, 0, 0, null, false, null,
-                    List.of(FollowStatus.SOURCE_ALARM + "NOSPACE; resolve it there"));
+                    List.of(FollowStatus.SOURCE_ALARM + "NOSPACE; resolve it there"), null);
             assertThat(severity()).isEqualTo(state.equals(FollowStatus.STANDBY) ? HealthCheck.Severity.OK : HealthCheck.Severity.CRITICAL);
         }
     }

@@ -36,7 +36,7 @@ class EntryQuestionTest extends ThreeMembers {
         one.link(new Link(3, "http://peer3", true, 9_000, 0, "", "", 0, 100, -1, 1, PacketLoss.NONE,
                 new SnapshotProgress(90, 250, 1_000, 700),
                 null,
-                null, 0));
+                null, 0, Evidence.PathEvidence.UNKNOWN));
         three.applied = 0;
         three.last = 0;
         assertThat(newest().first().code()).isEqualTo(CauseCode.SNAPSHOT_PENDING);
@@ -45,7 +45,8 @@ class EntryQuestionTest extends ThreeMembers {
 
     @Test
     void aFullQueueToAMemberIsReported() {
-        one.match(3, 0).link(new Link(3, "http://peer3", true, 9_000, 0, "", "", 100, 100, 10, 1, PacketLoss.NONE, null, null, null, 0));
+        one.match(3, 0).link(new Link(3, "http://peer3", true, 9_000, 0, "", "", 100, 100, 10, 1, PacketLoss.NONE, null, null, null, 0,
+                Evidence.PathEvidence.UNKNOWN));
         three.applied = 0;
         three.last = 0;
         assertThat(newest().first().code()).isEqualTo(CauseCode.SEND_QUEUE_FULL);
@@ -138,7 +139,7 @@ class EntryQuestionTest extends ThreeMembers {
         three.last = three.applied = 100;
         assertThat(newest().first().code()).isEqualTo(CauseCode.SLOW_NETWORK);
         one.slowSyncMillis = 480;
-        one.cpu = new Evidence.Cpu(1, 100, 0, 0, 100, 0, 0, 0);
+        one.cpu = new Evidence.Cpu(1, 100, 0, 0, 100, 0, 0, 0, null);
         assertThat(newest().first().code()).as("the leader was delayed").isEqualTo(CauseCode.BEHIND);
         one.slowSyncMillis = 3;
         three.loop = new Evidence.Loop(20, false, 10, 0, 0, -1);
@@ -171,9 +172,9 @@ class EntryQuestionTest extends ThreeMembers {
     @Test
     void aHeavyWriteLoadIsReportedBeforeItsSideEffects() {
         one.writes = new Evidence.RecentWrites(59, 25 << 20, 513);
-        one.cpu = new Evidence.Cpu(0, 0, 0, 2_000, 0, 89, 0, 70);
+        one.cpu = new Evidence.Cpu(0, 0, 0, 2_000, 0, 89, 0, 70, null);
         assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.TOO_MANY_WRITES, CauseCode.MEMORY_SHORT);
-        one.cpu = new Evidence.Cpu(4, 2_000, 0, 2_000, 600, 89, 0, 70);
+        one.cpu = new Evidence.Cpu(4, 2_000, 0, 2_000, 600, 89, 0, 70, null);
         assertThat(newest().first().code()).as("long collections").isEqualTo(CauseCode.MEMORY_SHORT);
     }
 
@@ -187,8 +188,8 @@ class EntryQuestionTest extends ThreeMembers {
 
     @Test
     void ofTwoStalledDisksTheSlowerOneComesFirst() {
-        two.writer = new Evidence.Writer(false, 1 << 30, 4, 600, new Evidence.RecentSyncs(3, 3, 0));
-        three.writer = new Evidence.Writer(false, 1 << 30, 4, 9_000, new Evidence.RecentSyncs(3, 3, 0));
+        two.writer = new Evidence.Writer(false, 1 << 30, 4, 600, new Evidence.RecentSyncs(3, 3, 0), null);
+        three.writer = new Evidence.Writer(false, 1 << 30, 4, 9_000, new Evidence.RecentSyncs(3, 3, 0), null);
         assertThat(newest().causes()).extracting(Cause::member).containsExactly(3L, 2L);
         assertThat(newest().first().delayMillis()).isEqualTo(9_000);
     }
@@ -205,7 +206,7 @@ class EntryQuestionTest extends ThreeMembers {
     void aHangingDiskComesBeforeAMemberThatIsDown() {
         one.link(3, "connection_refused", "").match(2, 100).match(3, 100).lastHeard(3, 9_000);
         one.committed = one.applied = two.committed = two.applied = 100;
-        two.writer = new Evidence.Writer(false, 1 << 30, 4, 6_000, new Evidence.RecentSyncs(3, 3, 0));
+        two.writer = new Evidence.Writer(false, 1 << 30, 4, 6_000, new Evidence.RecentSyncs(3, 3, 0), null);
         assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.REFUSED)), one, two).causes())
                 .extracting(Cause::code).startsWith(CauseCode.DISK_STALLED, CauseCode.UNREACHABLE);
     }

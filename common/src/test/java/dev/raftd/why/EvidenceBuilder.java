@@ -104,7 +104,7 @@ final class EvidenceBuilder {
     Evidence.LogGrowth growth;
     List<Evidence.RefusedVote> refusals = List.of();
     List<Alarm> alarms = List.of();
-    Writer writer = new Writer(false, 1 << 30, 0, 0, new Evidence.RecentSyncs(3, 3, 0));
+    Writer writer = new Writer(false, 1 << 30, 0, 0, new Evidence.RecentSyncs(3, 3, 0), null);
     List<LastHeard> heard = new ArrayList<>();
 
     EvidenceBuilder(long id) {
@@ -121,7 +121,7 @@ final class EvidenceBuilder {
     EvidenceBuilder link(long to, String cause, String detail) {
         links.put(to,
                 new Link(to, "http://peer" + to, cause.isEmpty(), linkSinceMillis, breaks, cause, detail, 0, 100, -1, connectMillis,
-                        new Evidence.PacketLoss(lossPercent, timeouts, gaps), null, exit, shortage, exits));
+                        new Evidence.PacketLoss(lossPercent, timeouts, gaps), null, exit, shortage, exits, Evidence.PathEvidence.UNKNOWN));
         return this;
     }
 
@@ -158,8 +158,9 @@ final class EvidenceBuilder {
         List<Member> members = Stream.concat(
                 LongStream.rangeClosed(1, 3).mapToObj(
                         m -> new Member(m, peerUrl + m, isNew || m == neverStarted ? null : "http://client" + m + clientPort, false,
-                                m == lead)),
-                learners.stream().filter(m -> m > 3).map(m -> new Member(m, peerUrl + m, null, true, false))).map(eachMember).toList();
+                                m == lead, null, null, List.of())),
+                learners.stream().filter(m -> m > 3).map(m -> new Member(m, peerUrl + m, null, true, false, null, null, List.of())))
+                .map(eachMember).toList();
         return new Evidence(id, clusterId, tickMillis, 10, notServingReason, role, term, lead, leaderChanges, starts, members,
                 loopAnswers ? status(role) : null,
                 loopAnswers ? new Election(0, 1_500, lead != 0, true, false, lastTerm, List.of(), refusals) : null,
@@ -167,7 +168,7 @@ final class EvidenceBuilder {
                         ? new LeaderEvidence(new UncommittedData(0, 1 << 20, limitHitAgoMillis), 256, 0, firstIndexOfTerm, 0, 0, -1,
                                 List.of(), lags, writes, unusedId)
                         : null,
-                loopAnswers ? waiting : null, entry, loop, cpu, diskWriter(), heard, List.copyOf(links.values()), null, valueReads);
+                loopAnswers ? waiting : null, entry, loop, cpu, diskWriter(), heard, List.copyOf(links.values()), null, valueReads, null);
     }
 
     private StatusResponse status(String role) {

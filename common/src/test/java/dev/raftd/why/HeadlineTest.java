@@ -31,7 +31,7 @@ class HeadlineTest extends ThreeMembers {
 
     @Test
     void aSlowMemberStillCounts() {
-        three.cpu = new Cpu(0, 0, 4_000, 0, 0, 0, 0, 0);
+        three.cpu = new Cpu(0, 0, 4_000, 0, 0, 0, 0, 0, null);
         assertThat(newest().headline()).isEqualTo(newest().first().sentence());
     }
 

@@ -59,23 +59,23 @@ class HealthCheckTest extends ThreeMembers {
 
     @Test
     void diskTroubleIsCriticalOnAMajority() {
-        three.writer = new Writer(true, 0, 4, 0, new RecentSyncs(3, 3, 0));
+        three.writer = new Writer(true, 0, 4, 0, new RecentSyncs(3, 3, 0), null);
         assertThat(severity()).isEqualTo(Severity.WARNING);
-        two.writer = new Writer(false, 1 << 30, 4, 8_000, new RecentSyncs(3, 3, 0));
+        two.writer = new Writer(false, 1 << 30, 4, 8_000, new RecentSyncs(3, 3, 0), null);
         assertThat(severity()).isEqualTo(Severity.CRITICAL);
     }
 
     @Test
     void syncsOnAMajorityAreCriticalOnlyIfWritesTimeOut() {
-        two.writer = three.writer = new Writer(false, 1 << 30, 4, 1_500, new RecentSyncs(2_000, 2_000, 0));
+        two.writer = three.writer = new Writer(false, 1 << 30, 4, 1_500, new RecentSyncs(2_000, 2_000, 0), null);
         assertThat(severity()).isEqualTo(Severity.WARNING);
-        two.writer = three.writer = new Writer(false, 1 << 30, 4, 1_500, new RecentSyncs(8_000, 8_000, 0));
+        two.writer = three.writer = new Writer(false, 1 << 30, 4, 1_500, new RecentSyncs(8_000, 8_000, 0), null);
         assertThat(severity()).isEqualTo(Severity.CRITICAL);
     }
 
     @Test
     void slowOrNearlyFullDisksAreAWarningEvenOnAllMembers() {
-        one.writer = two.writer = three.writer = new Writer(false, 8 << 20, 0, 0, new RecentSyncs(3, 3, 0));
+        one.writer = two.writer = three.writer = new Writer(false, 8 << 20, 0, 0, new RecentSyncs(3, 3, 0), null);
         one.steadySyncMillis = two.steadySyncMillis = three.steadySyncMillis = 200;
         assertThat(severity()).isEqualTo(Severity.WARNING);
     }
@@ -102,9 +102,9 @@ class HealthCheckTest extends ThreeMembers {
 
     @Test
     void aFullStoreIsCriticalAndOtherAlarmsAreWarnings() {
-        one.alarms = List.of(new Alarm("something_new", "it is unusual", "look at it"));
+        one.alarms = List.of(new Alarm("something_new", "it is unusual", "look at it", null, null));
         assertThat(severity()).isEqualTo(Severity.WARNING);
-        one.alarms = List.of(new Alarm("store_full", "the store is full", "delete keys"));
+        one.alarms = List.of(new Alarm("store_full", "the store is full", "delete keys", null, null));
         assertThat(severity()).isEqualTo(Severity.CRITICAL);
     }
 
@@ -118,7 +118,7 @@ class HealthCheckTest extends ThreeMembers {
     @EnumSource(ErrorCode.class)
     void noAlarmAndNoRefusalOfAnyMemberIsOk(ErrorCode code) {
         for (EvidenceBuilder member : List.of(one, three)) {
-            member.alarms = List.of(new Alarm(code.toString(), "detail", "next"));
+            member.alarms = List.of(new Alarm(code.toString(), "detail", "next", null, null));
             assertThat(severity()).isNotEqualTo(Severity.OK);
             member.alarms = List.of();
             member.notServingReason = code.toString();
@@ -137,7 +137,7 @@ class HealthCheckTest extends ThreeMembers {
 
     @Test
     void aFenceIsCriticalEvenIfTheLeaderDoesNotAnswer() {
-        one.alarms = two.alarms = three.alarms = List.of(new Alarm("corrupt_alarm", "fenced", "use the copy"));
+        one.alarms = two.alarms = three.alarms = List.of(new Alarm("corrupt_alarm", "fenced", "use the copy", null, null));
         assertThat(newest().causes()).extracting(Cause::next).containsExactly("use the copy");
         assertThat(severity()).isEqualTo(Severity.CRITICAL);
         assertThat(severity(List.of(silent(1, FailureKind.UNREACHABLE)), two, three)).isEqualTo(Severity.CRITICAL);

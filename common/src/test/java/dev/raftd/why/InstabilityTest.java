@@ -26,7 +26,7 @@ class InstabilityTest extends ThreeMembers {
         one.lead = two.lead = three.lead = 0;
         assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.LEADER_UNSTABLE, CauseCode.ELECTION_RUNNING);
         one.lead = two.lead = three.lead = 1;
-        three.writer = new Writer(true, 0, 4, 0, new Evidence.RecentSyncs(3, 3, 0));
+        three.writer = new Writer(true, 0, 4, 0, new Evidence.RecentSyncs(3, 3, 0), null);
         assertThat(newest().causes()).extracting(Cause::code).as("a problem that lasts comes first")
                 .containsExactly(CauseCode.DISK_FULL, CauseCode.LEADER_UNSTABLE);
     }
@@ -39,8 +39,10 @@ class InstabilityTest extends ThreeMembers {
         assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.LINK_UNSTABLE);
         assertThat(newest().first().member()).isEqualTo(3);
         assertThat(newest().first().sentence()).isEqualTo("the connection from member 1 to member 3 broke 8 times in the last minute");
-        one.link(new Link(3, "http://peer3", true, 20_000, 8, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null, 0));
-        three.link(new Link(1, "http://peer1", true, 20_000, 8, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null, 0));
+        one.link(new Link(3, "http://peer3", true, 20_000, 8, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null, 0,
+                Evidence.PathEvidence.UNKNOWN));
+        three.link(new Link(1, "http://peer1", true, 20_000, 8, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null, 0,
+                Evidence.PathEvidence.UNKNOWN));
         assertThat(newest().healthy()).as("repaired").isTrue();
     }
 

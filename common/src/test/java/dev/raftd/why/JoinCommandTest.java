@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.BackupStatus;
 import dev.raftd.api.Member;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +20,7 @@ final class JoinCommandTest {
 
     private void useSchemes(String peers, String clients) {
         leader.eachMember = m -> new Member(m.id(), peers + "://h" + m.id() + ":2380", clients + "://h" + m.id() + ":2379", false,
-                m.leader());
+                m.leader(), null, null, List.of());
     }
 
     private JoinCommand command(String peerUrl) {

@@ -35,7 +35,7 @@ class LinkTroubleTest extends ThreeMembers {
     @Test
     void slowConnectionsOfAPausedMemberDoNotMeanASlowNetwork() {
         one.connectMillis = 300;
-        one.cpu = new Evidence.Cpu(1, 900, 0, 0, 900, 0, 0, 0);
+        one.cpu = new Evidence.Cpu(1, 900, 0, 0, 900, 0, 0, 0, null);
         one.link(3, "", "").lastHeard(3, 5_000).match(3, 0);
         List<SilentMember> silent = List.of(new SilentMember(3, "http://client3", SilentMember.FailureKind.NO_ANSWER, "no response"));
         assertThat(first(new WhyQuestion.Newest(), silent, one, two).code()).isEqualTo(CauseCode.PAUSED);
@@ -75,7 +75,7 @@ class LinkTroubleTest extends ThreeMembers {
     @Test
     void aMemberWithoutEnoughCpuDoesNotBlameTheNetwork() {
         one.connectMillis = 400;
-        one.cpu = new Evidence.Cpu(20, 4_000, 0, 0, 300, 0, 0, 0);
+        one.cpu = new Evidence.Cpu(20, 4_000, 0, 0, 300, 0, 0, 0, null);
         one.link(3, "", "");
         Diagnosis diagnosis = Why.diagnose(new ClusterEvidence(List.of(one.evidence(), two.evidence(), three.evidence()), List.of()),
                 new WhyQuestion.Newest());
@@ -146,7 +146,7 @@ class LinkTroubleTest extends ThreeMembers {
         one.lossPercent = 20;
         one.link(3, "", "");
         assertThat(newest().first().sentence()).isEqualTo("connections from member 1 to member 3 lose about 20 % of their packets");
-        one.cpu = new Cpu(1, 950, 0, 0, 950, 0, 0, 0);
+        one.cpu = new Cpu(1, 950, 0, 0, 950, 0, 0, 0, null);
         assertThat(newest().healthy()).isTrue();
     }
 

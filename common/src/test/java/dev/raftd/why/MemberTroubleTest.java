@@ -40,7 +40,7 @@ class MemberTroubleTest extends ThreeMembers {
     @Test
     void aSecondClusterComesFirstAndNeitherSideIsSaidToHaveLostData() {
         one.match(3, 0).lastHeard(3, 60_000).link(3, "data_missing", "it answered 409");
-        one.alarms = List.of(new Alarm("second_cluster", "detail", "next"));
+        one.alarms = List.of(new Alarm("second_cluster", "detail", "next", null, null));
         three.lead = 0;
         assertThat(newest().first().code()).isEqualTo(CauseCode.SECOND_CLUSTER);
         assertThat(newest().causes()).extracting(Cause::code).containsOnlyOnce(CauseCode.SECOND_CLUSTER)
@@ -301,7 +301,7 @@ class MemberTroubleTest extends ThreeMembers {
 
     private Cause firstIfRefused(long id, String peerUrl) {
         one.link(new Link(id, peerUrl, false, 9_000, 0, "connection_refused", "", 0, 100, -1, 1, Evidence.PacketLoss.NONE, null, null,
-                null, 0));
+                null, 0, Evidence.PathEvidence.UNKNOWN));
         return why(new WhyQuestion.Newest(), List.of(silent(id, FailureKind.REFUSED)), one, two, three).first();
     }
 

@@ -59,7 +59,7 @@ final class MembershipStepsTest extends ThreeMembers {
     }
 
     private void threeRaises(String code) {
-        three.alarms = List.of(new Alarm(code, "it is broken", "stop it, and run raftctl members replace"));
+        three.alarms = List.of(new Alarm(code, "it is broken", "stop it, and run raftctl members replace", null, null));
     }
 
     private void assertAdvisesTheStart() {

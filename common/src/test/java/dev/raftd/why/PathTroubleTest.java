@@ -51,7 +51,7 @@ class PathTroubleTest extends ThreeMembers {
     void aMessageThatStoppedOnceOrWaitedForABusyMemberDoesNotMeanASlowLink() {
         three.path(1, arriving(new SlowMessage(1_000_000, 1_000_000, 2_000, 1_900)));
         assertThat(newest().healthy()).isTrue();
-        three.path(1, arriving(new SlowMessage(1_000_000, 1_000_000, 900, 100))).cpu = new Cpu(3, 600, 0, 0, 200, 0, 0, 0);
+        three.path(1, arriving(new SlowMessage(1_000_000, 1_000_000, 900, 100))).cpu = new Cpu(3, 600, 0, 0, 200, 0, 0, 0, null);
         assertThat(newest().healthy()).isTrue();
     }
 
@@ -134,7 +134,7 @@ class PathTroubleTest extends ThreeMembers {
         one.path(3, echo(300)).writes = new Evidence.RecentWrites(20_000, 1 << 20, 20);
         assertThat(newest().healthy()).isTrue();
         one.writes = Evidence.RecentWrites.NONE;
-        three.cpu = new Cpu(0, 0, 4_000, 0, 0, 0, 0, 0);
+        three.cpu = new Cpu(0, 0, 4_000, 0, 0, 0, 0, 0, null);
         assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.CPU_STARVED);
     }
 

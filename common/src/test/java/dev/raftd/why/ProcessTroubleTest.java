@@ -17,15 +17,15 @@ import org.junit.jupiter.api.Test;
 class ProcessTroubleTest extends ThreeMembers {
     @Test
     void membersThatLackCpuOrMemoryAreRankedByTheirLongestStall() {
-        two.cpu = new Cpu(20, 2_500, 0, 4_000, 300, 0, 0, 90);
-        three.cpu = new Cpu(20, 2_500, 0, 0, 700, 0, 0, 0);
+        two.cpu = new Cpu(20, 2_500, 0, 4_000, 300, 0, 0, 90, null);
+        three.cpu = new Cpu(20, 2_500, 0, 0, 700, 0, 0, 0, null);
         assertThat(newest().causes()).extracting(Cause::code, Cause::delayMillis).containsExactly(tuple(CauseCode.CPU_STARVED, 700L),
                 tuple(CauseCode.MEMORY_SHORT, 300L));
     }
 
     @Test
     void theDelayOfACpuLimitIsEstimatedIfNoTickWasLate() {
-        three.cpu = new Cpu(0, 0, 4_000, 0, 0, 0, 0, 0);
+        three.cpu = new Cpu(0, 0, 4_000, 0, 0, 0, 0, 0, null);
         assertThat(newest().first().delayMillis()).isEqualTo(40);
     }
 
@@ -73,35 +73,35 @@ class ProcessTroubleTest extends ThreeMembers {
 
     @Test
     void aStalledDiskOfTheLeaderIsReportedWithoutSlowFollowers() {
-        one.writer = new Writer(false, 1 << 30, 4, 700, new Evidence.RecentSyncs(3, 3, 0));
+        one.writer = new Writer(false, 1 << 30, 4, 700, new Evidence.RecentSyncs(3, 3, 0), null);
         assertThat(newest().first().code()).isEqualTo(CauseCode.DISK_STALLED);
     }
 
     @Test
     void aCpuLimitIsReportedBeforeTheDiskThatItSlowsDown() {
-        three.writer = new Writer(false, 1 << 30, 4, 700, new Evidence.RecentSyncs(6, 3, 0));
+        three.writer = new Writer(false, 1 << 30, 4, 700, new Evidence.RecentSyncs(6, 3, 0), null);
         assertThat(newest().first().code()).isEqualTo(CauseCode.DISK_STALLED);
-        three.cpu = new Cpu(3, 5_000, 0, 0, 0, 0, 0, 0);
+        three.cpu = new Cpu(3, 5_000, 0, 0, 0, 0, 0, 0, null);
         assertThat(newest().first().code()).as("one long pause").isEqualTo(CauseCode.DISK_STALLED);
-        three.cpu = new Cpu(20, 2_500, 0, 0, 0, 0, 0, 0);
+        three.cpu = new Cpu(20, 2_500, 0, 0, 0, 0, 0, 0, null);
         assertThat(newest().first().code()).isEqualTo(CauseCode.CPU_STARVED);
-        three.cpu = new Cpu(0, 0, 4_000, 0, 0, 0, 0, 0);
+        three.cpu = new Cpu(0, 0, 4_000, 0, 0, 0, 0, 0, null);
         assertThat(newest().first().sentence()).isEqualTo("member 3 gets too little CPU: its limit stopped it for 4.0 s in the last 10 s");
-        three.cpu = new Cpu(20, 2_500, 0, 4_000, 0, 0, 0, 3);
+        three.cpu = new Cpu(20, 2_500, 0, 4_000, 0, 0, 0, 3, null);
         assertThat(newest().first().code()).as("the heap is nearly empty").isEqualTo(CauseCode.CPU_STARVED);
-        three.cpu = new Cpu(20, 2_500, 0, 4_000, 0, 0, 0, 90);
+        three.cpu = new Cpu(20, 2_500, 0, 4_000, 0, 0, 0, 90, null);
         assertThat(newest().first().code()).isEqualTo(CauseCode.MEMORY_SHORT);
-        three.cpu = new Cpu(20, 2_500, 28_700, 2_700, 0, 0, 0, 90);
+        three.cpu = new Cpu(20, 2_500, 28_700, 2_700, 0, 0, 0, 90, null);
         assertThat(newest().first().code()).as("a lack of CPU makes garbage collection slow").isEqualTo(CauseCode.CPU_STARVED);
     }
 
     @Test
     void aFullDiskAndAFullMailboxAreReported() {
-        three.writer = new Writer(true, 0, 4, 0, new Evidence.RecentSyncs(3, 3, 0));
+        three.writer = new Writer(true, 0, 4, 0, new Evidence.RecentSyncs(3, 3, 0), null);
         assertThat(newest().first().code()).isEqualTo(CauseCode.DISK_FULL);
         three.loop = new Loop(10_000, true, 0, 0, 0, -1);
         assertThat(newest().first().code()).as("it explains the other").isEqualTo(CauseCode.DISK_FULL);
-        three.writer = new Writer(false, 1 << 30, 0, 0, new Evidence.RecentSyncs(3, 3, 0));
+        three.writer = new Writer(false, 1 << 30, 0, 0, new Evidence.RecentSyncs(3, 3, 0), null);
         assertThat(newest().first().code()).isEqualTo(CauseCode.MAILBOX_FULL);
     }
 
@@ -137,13 +137,13 @@ class ProcessTroubleTest extends ThreeMembers {
         assertThat(newest().first().code()).as("the disk is slow, too").isEqualTo(CauseCode.DISK_STALLED);
         three.slowSyncMillis = 400;
         three.loop = new Loop(0, false, 0, 0, 0, -1);
-        three.cpu = new Cpu(1, 300, 0, 0, 300, 0, 0, 0);
+        three.cpu = new Cpu(1, 300, 0, 0, 300, 0, 0, 0, null);
         assertThat(newest().first().code()).as("a short pause").isEqualTo(CauseCode.IN_FLIGHT);
     }
 
     @Test
     void theLoadOfTheMachineIsEvidenceForALackOfCpu() {
-        three.cpu = new Cpu(20, 2_500, 0, 0, 400, 35, 120 << 20, 0);
+        three.cpu = new Cpu(20, 2_500, 0, 0, 400, 35, 120 << 20, 0, null);
         assertThat(newest().first().evidence()).contains("member 3's machine: processes waited for a CPU 35 % of the time in the last 10 s",
                 "member 3: 120 MiB of its memory is swapped out");
     }
@@ -161,25 +161,25 @@ class ProcessTroubleTest extends ThreeMembers {
 
     @Test
     void aDiskIsReportedBeforeItIsFull() {
-        three.writer = new Writer(false, 8 << 20, 0, 0, three.writer.syncs());
+        three.writer = new Writer(false, 8 << 20, 0, 0, three.writer.syncs(), null);
         assertThat(newest().first().sentence()).isEqualTo("member 3's disk is nearly full");
     }
 
     @Test
     void aDiskWithoutAnyFreeByteIsReportedBeforeAWriteFails() {
-        three.writer = new Writer(false, 0, 0, 0, new Evidence.RecentSyncs(3, 3, 0));
+        three.writer = new Writer(false, 0, 0, 0, new Evidence.RecentSyncs(3, 3, 0), null);
         assertThat(newest().first().code()).isEqualTo(CauseCode.DISK_FULL);
-        three.writer = new Writer(false, -1, 0, 0, new Evidence.RecentSyncs(3, 3, 0));
+        three.writer = new Writer(false, -1, 0, 0, new Evidence.RecentSyncs(3, 3, 0), null);
         assertThat(newest().healthy()).as("the free space is unknown").isTrue();
     }
 
     @Test
     void repeatedPausesAreReportedBetweenTwoPauses() {
-        three.cpu = new Evidence.Cpu(1, 2_000, 0, 0, 2_000, 0, 0, 0);
+        three.cpu = new Evidence.Cpu(1, 2_000, 0, 0, 2_000, 0, 0, 0, null);
         assertThat(newest().healthy()).as("one pause").isTrue();
-        three.cpu = new Evidence.Cpu(5, 4_300, 0, 0, 2_000, 0, 0, 0);
+        three.cpu = new Evidence.Cpu(5, 4_300, 0, 0, 2_000, 0, 0, 0, null);
         assertThat(newest().first().sentence()).isEqualTo("member 3 pauses repeatedly: it did not run for 4.3 s of the last 10 s");
-        three.cpu = new Evidence.Cpu(30, 4_300, 0, 0, 1_000, 0, 0, 0);
+        three.cpu = new Evidence.Cpu(30, 4_300, 0, 0, 1_000, 0, 0, 0, null);
         assertThat(newest().first().code()).as("many short delays").isEqualTo(CauseCode.CPU_STARVED);
     }
 
@@ -189,17 +189,17 @@ class ProcessTroubleTest extends ThreeMembers {
         assertThat(newest().healthy()).isTrue();
         three.slowSyncMillis = 750;
         assertThat(newest().first().sentence()).isEqualTo("member 3's disk stalls repeatedly for 750 ms");
-        three.cpu = new Evidence.Cpu(0, 0, 0, 1_500, 0, 0, 0, 0);
+        three.cpu = new Evidence.Cpu(0, 0, 0, 1_500, 0, 0, 0, 0, null);
         assertThat(newest().healthy()).as("garbage collections during two syncs").isTrue();
     }
 
     @Test
     void repeatedPausesAreReportedEvenIfTheyCauseNoElection() {
-        one.cpu = new Evidence.Cpu(3, 1_950, 0, 0, 680, 0, 0, 0);
+        one.cpu = new Evidence.Cpu(3, 1_950, 0, 0, 680, 0, 0, 0, null);
         assertThat(newest().first().sentence()).startsWith("member 1 pauses repeatedly");
-        one.cpu = new Evidence.Cpu(2, 800, 0, 0, 680, 0, 0, 0);
+        one.cpu = new Evidence.Cpu(2, 800, 0, 0, 680, 0, 0, 0, null);
         assertThat(newest().healthy()).as("a single pause").isTrue();
-        one.cpu = new Evidence.Cpu(2, 1_100, 0, 1_200, 550, 0, 0, 0);
+        one.cpu = new Evidence.Cpu(2, 1_100, 0, 1_200, 550, 0, 0, 0, null);
         assertThat(newest().healthy()).as("two collections").isTrue();
     }
 }

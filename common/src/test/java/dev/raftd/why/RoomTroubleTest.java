@@ -25,9 +25,9 @@ final class RoomTroubleTest {
     private static final ClientsResponse IDLE = watches(0);
 
     private static ClientsResponse watches(long count) {
-        Load load = new Load(Load.NONE.calls(), 0, 0, count, 0);
+        Load load = new Load(Load.NONE.calls(), 0, 0, count, 0, 0);
         List<ClientLoad> rows = count == 0 ? List.of() : List.of(new ClientLoad(CLIENT, load, count, null, null, Bytes.utf8("k")));
-        return new ClientsResponse(List.of(1L), List.of(), 10_000, load, count, 0, rows, List.of(), List.of());
+        return new ClientsResponse(List.of(1L), List.of(), 10_000, load, count, 0, rows, List.of(), List.of(), false);
     }
 
     private static Workload room(String limit, long used, long max, ClientRoom.Holder largest) {
@@ -50,7 +50,7 @@ final class RoomTroubleTest {
     @ParameterizedTest
     @ValueSource(strings = {ClientRoom.MEMORY, ClientRoom.CONNECTIONS, ClientRoom.PER_ADDRESS})
     void aLimitIsAProblemFromEightyPercent(String limit) {
-        assertThat(diagnose(room(limit, 799, 1_000, null))).isEqualTo(diagnose(new Workload(IDLE, IDLE, 0, 0)));
+        assertThat(diagnose(room(limit, 799, 1_000, null))).isEqualTo(diagnose(new Workload(IDLE, IDLE, 0, 0, null, null, null)));
         Diagnosis diagnosis = diagnose(room(limit, 800, 1_000, null));
         assertThat(diagnosis.healthy()).isFalse();
         assertThat(diagnosis.first().code()).isEqualTo(CauseCode.CONNECTIONS_SHORT);
@@ -119,7 +119,7 @@ final class RoomTroubleTest {
         assertThat(ApiJson.lenient().treeToValue(json, Workload.class)).isEqualTo(current);
 
         Workload older = ApiJson.lenient().treeToValue(json.remove(List.of("room", "earlyCompaction")), Workload.class);
-        assertThat(older).isEqualTo(new Workload(IDLE, IDLE, 0, 0));
+        assertThat(older).isEqualTo(new Workload(IDLE, IDLE, 0, 0, null, null, null));
         assertThat(diagnose(older).healthy()).isTrue();
         assertThat(ClientTrouble.problems(List.of(older, current))).extracting(ClientFinding::code)
                 .containsExactly(CauseCode.CONNECTIONS_SHORT, CauseCode.COMPACTED_EARLY);

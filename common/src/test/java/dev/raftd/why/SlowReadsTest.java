@@ -38,14 +38,14 @@ final class SlowReadsTest extends ThreeMembers {
 
     @Test
     void aPauseOfTheProcessExplainsItsSlowReads() {
-        two.cpu = new Evidence.Cpu(1, 3_000, 0, 0, 3_000, 0, 0, 10);
+        two.cpu = new Evidence.Cpu(1, 3_000, 0, 0, 3_000, 0, 0, 10, null);
         two.valueReads = new ValueReads(3, 3, 9_100, 1, 3_100);
         assertThat(newest().causes()).extracting(Cause::code).doesNotContain(CauseCode.SLOW_READS);
     }
 
     @Test
     void aLackOfProcessorTimeExplainsSlowReads() {
-        two.cpu = new Evidence.Cpu(0, 0, 8_000, 0, 0, 0, 0, 10);
+        two.cpu = new Evidence.Cpu(0, 0, 8_000, 0, 0, 0, 0, 10, null);
         two.valueReads = new ValueReads(100, 50, 4_000, 0, 0);
         assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.CPU_STARVED);
     }

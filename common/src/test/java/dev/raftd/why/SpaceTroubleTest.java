@@ -21,7 +21,7 @@ final class SpaceTroubleTest {
     private static final long MIB = 1 << 20;
     private static final Bytes EVENTS = Bytes.utf8("/registry/events/");
     private static final ClientId WRITER = new ClientId("10.0.0.7", "loader/1.0");
-    private static final Alarm FULL = new Alarm("store_full", "the store has reached its quota", "delete keys");
+    private static final Alarm FULL = new Alarm("store_full", "the store has reached its quota", "delete keys", null, null);
 
     private long quotaMib = 8_000;
     private long usedMib = 4_000;
@@ -33,19 +33,21 @@ final class SpaceTroubleTest {
     private boolean mayRead = true;
 
     private static ClientLoad client(ClientId client, String prefix, long writtenMib, long leases) {
-        return new ClientLoad(client, new Load(new Load.Calls(1, 1, 0, 0, 0), writtenMib * MIB, 0, 0, leases), 0, Bytes.utf8(prefix), null,
+        return new ClientLoad(client, new Load(new Load.Calls(1, 1, 0, 0, 0), writtenMib * MIB, 0, 0, leases, 0), 0, Bytes.utf8(prefix),
+                null,
                 null);
     }
 
     private Workload member(ClientLoad row) {
-        ClientsResponse clients = new ClientsResponse(List.of(1L), List.of(), 10_000, row.load(), 0, 0, List.of(row), List.of(), List.of())
+        ClientsResponse clients = new ClientsResponse(List.of(1L), List.of(), 10_000, row.load(), 0, 0, List.of(row), List.of(), List.of(),
+                false)
                 .restricted(_ -> mayRead, _ -> mayRead);
         List<PrefixSpace> prefixes = List.of(new PrefixSpace(EVENTS, 50_000, (usedMib * 3 / 4 - oldMib) * MIB, oldMib * MIB, 1_229 * MIB));
         SpaceTrend trend = new SpaceTrend(Capacity.of(new LimitUse(usedMib * MIB, quotaMib * MIB), new LimitUse(0, 0), new LimitUse(0, 0)),
                 full, 77, oldMib * MIB, new SpaceTrend.Forecast(Capacity.QUOTA, Math.min(roomMib, quotaMib - usedMib) * MIB, fullInMillis),
                 prefixes,
                 new SpaceTrend.Growth(3_500_000, 1_300 * MIB, prefixes), expiries);
-        return new Workload(clients, clients, 0, 0, trend.restricted(_ -> mayRead));
+        return new Workload(clients, clients, 0, 0, trend.restricted(_ -> mayRead), null, null);
     }
 
     /// Another client, on another member, writes as much and is granted more leases, but under its own prefix.
@@ -102,7 +104,7 @@ final class SpaceTroubleTest {
     void adviceToCompactIsGivenOnce() {
         usedMib = 7_900;
         oldMib = 5_000;
-        full = new Alarm("store_full", "the NOSPACE alarm is active", "raftctl alarm disarm");
+        full = new Alarm("store_full", "the NOSPACE alarm is active", "raftctl alarm disarm", null, null);
         assertThat(only(CauseCode.STORE_FULL).next()).contains("raftctl compact").endsWith("; then clear the alarm: raftctl alarm disarm");
     }
 

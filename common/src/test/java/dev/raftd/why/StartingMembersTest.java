@@ -85,7 +85,8 @@ class StartingMembersTest extends ThreeMembers {
         one.learners = List.of(4L);
         one.clientPort = ":2379";
         one.link(new Evidence.Link(4, "http://peer4:2379", false, 9_000, 0, "connection_refused", "", 0, 100, -1, 1,
-                Evidence.PacketLoss.NONE, null, new Evidence.Exit(69, "address_in_use", "port 2379 is in use", 2_000), null, 0));
+                Evidence.PacketLoss.NONE, null, new Evidence.Exit(69, "address_in_use", "port 2379 is in use", 2_000), null, 0,
+                Evidence.PathEvidence.UNKNOWN));
         assertThat(why(new WhyQuestion.Newest(), List.of(withoutUrl(4)), one, two, three).first().sentence()).contains("2379 is in use");
     }
 }

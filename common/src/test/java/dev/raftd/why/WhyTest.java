@@ -29,7 +29,7 @@ class WhyTest extends ThreeMembers {
 
     @Test
     void aConnectionAlarmNamesItsMember() {
-        two.alarms = List.of(new Alarm("too_many_connections", "member 2 rejects new clients", "close unused connections"));
+        two.alarms = List.of(new Alarm("too_many_connections", "member 2 rejects new clients", "close unused connections", null, null));
         assertThat(newest().first().code()).isEqualTo(CauseCode.ALARM);
         assertThat(newest().first().member()).isEqualTo(2);
     }
@@ -38,7 +38,7 @@ class WhyTest extends ThreeMembers {
     void aMembersOwnFaultReplacesTheGuessAboutItsNetwork() {
         one.lastHeard(3, 6_000).match(3, 110);
         assertThat(newest().first().code()).isEqualTo(CauseCode.ONE_WAY);
-        three.alarms = List.of(new Alarm("entries_missing", "durable entries were lost", "replace it"));
+        three.alarms = List.of(new Alarm("entries_missing", "durable entries were lost", "replace it", null, null));
         assertThat(newest().causes()).extracting(Cause::member, Cause::sentence)
                 .containsExactly(tuple(3L, "entries_missing: durable entries were lost"));
     }
@@ -46,7 +46,7 @@ class WhyTest extends ThreeMembers {
     @Test
     void alarmsAreShownWithoutALeaderButAfterTheReasonForThat() {
         two.lead = 0;
-        two.alarms = List.of(new Alarm("tls_reload_failed", "cannot reload", "correct the file"));
+        two.alarms = List.of(new Alarm("tls_reload_failed", "cannot reload", "correct the file", null, null));
         List<Cause> causes = Why.diagnose(new ClusterEvidence(List.of(two.evidence()),
                 List.of(silent(1, SilentMember.FailureKind.REFUSED), silent(3, SilentMember.FailureKind.REFUSED))),
                 new WhyQuestion.Newest()).causes();
@@ -56,7 +56,7 @@ class WhyTest extends ThreeMembers {
 
     @Test
     void anAlarmOfSeveralMembersIsOneCause() {
-        one.alarms = two.alarms = three.alarms = List.of(new Alarm("store_full", "the store is full", "delete keys"));
+        one.alarms = two.alarms = three.alarms = List.of(new Alarm("store_full", "the store is full", "delete keys", null, null));
         assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.STORE_FULL);
         assertThat(newest().first().next()).isEqualTo("delete keys");
     }
@@ -99,7 +99,7 @@ class WhyTest extends ThreeMembers {
 
     @Test
     void aSilentClientPortComesAfterOtherProblems() {
-        two.writer = new Writer(false, 1 << 20, 0, 0, new Evidence.RecentSyncs(3, 3, 0));
+        two.writer = new Writer(false, 1 << 20, 0, 0, new Evidence.RecentSyncs(3, 3, 0), null);
         Diagnosis diagnosis = why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.NO_ANSWER)), one, two);
         assertThat(diagnosis.causes()).extracting(Cause::code).containsExactly(CauseCode.DISK_FULL, CauseCode.CLIENT_PORT_SILENT);
     }
@@ -126,7 +126,7 @@ class WhyTest extends ThreeMembers {
 
     @Test
     void aFullStoreComesBeforeAFailureThatTheClusterTolerates() {
-        one.alarms = List.of(new Alarm("store_full", "the store is full", "delete keys"));
+        one.alarms = List.of(new Alarm("store_full", "the store is full", "delete keys", null, null));
         one.link(3, "connection_refused", "").match(3, 100).lastHeard(3, 60_000);
         assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.REFUSED)), one, two).causes())
                 .extracting(Cause::code).containsExactly(CauseCode.STORE_FULL, CauseCode.UNREACHABLE);

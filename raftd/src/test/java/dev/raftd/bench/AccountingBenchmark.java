@@ -53,6 +53,7 @@ public class AccountingBenchmark {
         long startNanos = System.nanoTime();
         ClientId client = callers[i].client();
         authors.add(revision, System.currentTimeMillis(), client);
-        accounts.add(client, keys[i], new Load(new Load.Calls(1, 1, (System.nanoTime() - startNanos) / 1_000, 0, 0), 300, 0, 0, 0), null);
+        accounts.add(client, keys[i], new Load(new Load.Calls(1, 1, (System.nanoTime() - startNanos) / 1_000, 0, 0), 300, 0, 0, 0, 0),
+                null);
     }
 }

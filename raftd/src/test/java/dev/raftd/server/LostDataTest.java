@@ -16,9 +16,10 @@ import org.junit.jupiter.api.Test;
 class LostDataTest {
     private static final Path DIR = Path.of("/data/2");
     private static final MembersResponse MEMBERS = new MembersResponse("c0ffee", 9,
-            List.of(new Member(1, "http://127.0.0.1:2380", "http://127.0.0.1:2379", false, true),
-                    new Member(2, "http://127.0.0.1:2480", "http://127.0.0.1:2479", false, false),
-                    new Member(3, "http://127.0.0.1:2580", null, true, false)));
+            List.of(new Member(1, "http://127.0.0.1:2380", "http://127.0.0.1:2379", false, true, null, null, List.of()),
+                    new Member(2, "http://127.0.0.1:2480", "http://127.0.0.1:2479", false, false, null, null, List.of()),
+                    new Member(3, "http://127.0.0.1:2580", null, true, false, null, null, List.of())),
+            null);
 
     @Test
     void aMemberThatServedBeforeDoesNotStartOnAnEmptyDirectory() {

@@ -131,7 +131,7 @@ final class FailureMapper {
     private int report(int exitCode, Problem original) {
         Problem problem = new Problem(original.kind(), original.status(), original.code(), SecretWords.hide(words, original.detail()),
                 original.outcome(), (exitCode == ExitCode.UNREACHABLE ? shellAdvice(original) : GrantAdvice.next(original)) + suffix,
-                original.requestId());
+                original.requestId(), null);
         print(problem, invocation.isJson(), invocation.namedErr());
         return exitCode;
     }

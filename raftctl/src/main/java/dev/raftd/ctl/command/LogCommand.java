@@ -52,7 +52,7 @@ final class LogCommand implements Callable<Integer> {
         LogPages pages = from != null
                 ? new LogPages(cluster, from, to, limit)
                 : lastEntries(cluster, limit != null ? limit : DEFAULT_LIMIT);
-        LogResponse envelope = new LogResponse(pages.page().node(), pages.page().log(), List.of());
+        LogResponse envelope = new LogResponse(pages.page().node(), pages.page().log(), List.of(), null);
         long first = pages.page().entries().isEmpty() ? Objects.requireNonNullElse(from, 0L) : pages.page().entries().getFirst().index();
         if (invocation.isJson()) {
             try (PagedJson json = new PagedJson(invocation.out(), "entries")) {

@@ -49,19 +49,19 @@ public final class Samples {
     private Samples() {}
 
     public static KeyValue kv(String key, String value) {
-        return new KeyValue(Bytes.utf8(key), Bytes.utf8(value), 5, 7, 2);
+        return new KeyValue(Bytes.utf8(key), Bytes.utf8(value), 5, 7, 2, 0);
     }
 
     public static GetResponse got(Bytes value) {
-        return new GetResponse(12, 7, new KeyValue(Bytes.utf8("k"), value, 5, 7, 2));
+        return new GetResponse(12, 7, new KeyValue(Bytes.utf8("k"), value, 5, 7, 2, 0));
     }
 
     public static Member member(long id, @Nullable String clientUrl, boolean leader) {
-        return new Member(id, "http://127.0.0.1:" + (2380 + id), clientUrl, false, leader);
+        return new Member(id, "http://127.0.0.1:" + (2380 + id), clientUrl, false, leader, null, null, List.of());
     }
 
     public static MembersResponse members(Member... members) {
-        return new MembersResponse("c1", 9, List.of(members));
+        return new MembersResponse("c1", 9, List.of(members), null);
     }
 
     /// The evidence of a healthy member.
@@ -75,16 +75,17 @@ public final class Samples {
         List<LastHeard> heard = Stream.of(members).filter(m -> m.id() != status.self().id())
                 .map(m -> new LastHeard(m.id(), heardAgoMillis)).toList();
         List<Link> links = heard.stream()
-                .map(h -> new Link(h.peer(), "http://peer", true, 9_000, 0, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null, 0))
+                .map(h -> new Link(h.peer(), "http://peer", true, 9_000, 0, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null, 0,
+                        Evidence.PathEvidence.UNKNOWN))
                 .toList();
         return new Evidence(status.self().id(), status.self().clusterId(), 100, 10, null, status.raft().role(), status.raft().term(),
                 status.raft().lead(), 0, 0, List.of(members),
                 status, new Election(0, 1_500, true, true, false, 3, List.of(), List.of()),
-                leads ? new LeaderEvidence(new UncommittedData(0, 1 << 20, -1), 256, 0, 1, 0, 0, -1, List.of(), List.of(), null) : null,
+                leads ? new LeaderEvidence(new UncommittedData(0, 1 << 20, -1), 256, 0, 1, 0, 0, -1, List.of(), List.of(), null, 0) : null,
                 new WaitingRequests(0, 0, new WaitingReads(0, 0, 0, -1, 0, 0)), null, new Loop(0, false, 0, 0, 0, -1), Evidence.Cpu.IDLE,
-                new Writer(false, 1 << 30, 0, 0, new Evidence.RecentSyncs(3, 3, 0)),
+                new Writer(false, 1 << 30, 0, 0, new Evidence.RecentSyncs(3, 3, 0), null),
                 heard,
-                links);
+                links, null, null, null);
     }
 
     public static StatusResponse status(long id, long lead, long committed, long applied, Alarm... alarms) {
@@ -106,6 +107,7 @@ public final class Samples {
                 List.of(alarms), 44,
                 1000, new ActivityStatus(new Totals(122, applied, 100, 20, 2), new DiskTotals(50, 40, 50_000_000, 9_000_000, 3_000_000),
                         new MessageTotals(500, 480), new Queues(3, 1, 2, 1), 4096,
-                        id == lead ? new LastCommit(committed, 7_800_000, 4_000) : null));
+                        id == lead ? new LastCommit(committed, 7_800_000, 4_000) : null),
+                null, null, null, null);
     }
 }

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class AdvertisedUrlsTest {
     private final FakeMember named = new FakeMember();
     private final FakeMember stranger = new FakeMember();
-    private final Member[] members = {new Member(1, "http://peer", named.url(), false, true),
-            new Member(2, "http://peer", stranger.url(), false, false)};
+    private final Member[] members = {new Member(1, "http://peer", named.url(), false, true, null, null, List.of()),
+            new Member(2, "http://peer", stranger.url(), false, false, null, null, List.of())};
 
     @AfterEach
     void close() {
@@ -45,7 +45,7 @@ final class AdvertisedUrlsTest {
 
     /// The stranger repeats all that a member would say, but cannot know the key.
     private void imitateMember() {
-        MembersResponse list = new MembersResponse(evidence(1).clusterId(), 1, List.of(members));
+        MembersResponse list = new MembersResponse(evidence(1).clusterId(), 1, List.of(members), null);
         named.on("GET /v1/why", with(MembershipProof.KEY_HEADER, evidence(1))).on("GET /v1/members",
                 with(MembershipProof.KEY_HEADER, list));
         stranger.on("GET /v1/why", evidence(2)).on("GET /v1/members", list).on("GET /version", with(MembershipProof.PROOF_HEADER, "1"));

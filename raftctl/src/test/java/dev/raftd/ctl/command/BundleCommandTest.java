@@ -118,7 +118,7 @@ class BundleCommandTest {
     void savedBundleShowsTheIncidents() {
         member.on("GET /v1/incidents",
                 new IncidentsResponse(1, List.of(new Incident(2_000, "exited", 2, "member 2 ended with status 78 (corrupt)")),
-                        List.of(new LoadSample(10_000, 250, List.of()))));
+                        List.of(new LoadSample(10_000, 250, List.of(), null))));
         Path file = save();
         member.close();
         assertThat(open(file, "incidents", "").out()).startsWith("incidents\n")
@@ -144,8 +144,8 @@ class BundleCommandTest {
         Evidence evidence = Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, current.url(), true));
         ClientsResponse clients = UsageSamples.clients();
         ClientsResponse hidden = clients.restricted(_ -> false, _ -> false);
-        current.on("GET /v1/why?index=0", evidence.withUsage(new Workload(clients, clients, 0, 0)))
-                .on("GET /v1/why?index=0&keys=false", evidence.withUsage(new Workload(hidden, hidden, 0, 0)))
+        current.on("GET /v1/why?index=0", evidence.withUsage(new Workload(clients, clients, 0, 0, null, null, null)))
+                .on("GET /v1/why?index=0&keys=false", evidence.withUsage(new Workload(hidden, hidden, 0, 0, null, null, null)))
                 .on("GET /v1/incidents", new IncidentsResponse(1, List.of(), List.of())).on("GET /v1/clients", clients)
                 .on("GET /v1/space", UsageSamples.space("customer-4711/")).text("GET /metrics", 200, "text/plain", "")
                 .text("GET /v1/process-log", 200, "text/plain", "").refuse("GET /v1/record", ErrorCode.RECORDING_OFF, null)

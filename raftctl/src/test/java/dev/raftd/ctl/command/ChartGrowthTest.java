@@ -13,7 +13,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class ChartGrowthTest {
-    private static final MembersResponse ONE = new MembersResponse("c", 1, List.of(new Member(1, "http://db-0:2380", null, false, true)));
+    private static final MembersResponse ONE = new MembersResponse("c", 1,
+            List.of(new Member(1, "http://db-0:2380", null, false, true, null, null, List.of())), null);
     /// Without force, the leader refuses a host name that does not exist yet.
     private static final String ADD = "POST /v1/members?force=true";
 

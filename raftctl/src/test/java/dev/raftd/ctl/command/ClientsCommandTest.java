@@ -72,7 +72,8 @@ class ClientsCommandTest {
 
     @Test
     void anIdleClusterHasNoTable() {
-        member.on("GET /v1/clients", new ClientsResponse(List.of(1L), List.of(), 0, Load.NONE, 0, 0, List.of(), List.of(), List.of()));
+        member.on("GET /v1/clients",
+                new ClientsResponse(List.of(1L), List.of(), 0, Load.NONE, 0, 0, List.of(), List.of(), List.of(), false));
         assertThat(ctl.run("clients").out()).isEqualTo("last 0 s on member 1: 0 requests/s, 0 errors, 0 open watches\n");
     }
 
@@ -90,7 +91,7 @@ class ClientsCommandTest {
         Load load = UsageSamples.HEAVY;
         ClientsResponse answer = new ClientsResponse(List.of(1L), List.of(), 1, load, 1, 0,
                 List.of(new ClientLoad(client, load, 1, prefix, "\u001b", prefix)), List.of(new PrefixLoad(prefix, load, client)),
-                List.of(new HotKey(prefix, 9, client, 1)));
+                List.of(new HotKey(prefix, 9, client, 1)), false);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         LineOutput out = new LineOutput(new PrintStream(bytes, false, StandardCharsets.UTF_8), false, () -> 80);
         ClientsView.clients(answer, out);

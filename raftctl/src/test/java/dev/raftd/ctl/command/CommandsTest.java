@@ -399,8 +399,8 @@ class CommandsTest {
 
     @Test
     void statusShowsAnAlarmOfSeveralMembersOnce() {
-        Alarm differs = new Alarm("state_differs", "member 3 differs", "replace member 3");
-        Alarm other = new Alarm("data_missing", "line\nbreak", "look");
+        Alarm differs = new Alarm("state_differs", "member 3 differs", "replace member 3", null, null);
+        Alarm other = new Alarm("data_missing", "line\nbreak", "look", null, null);
         try (FakeMember leader = new FakeMember()) {
             Member[] members = {Samples.member(1, member.url(), false), Samples.member(2, leader.url(), true)};
             Alarm withKind = new Alarm(differs.code(), differs.detail(), differs.next(), "stores_differ", null);
@@ -419,7 +419,8 @@ class CommandsTest {
     void logShowsEntriesWithTheirState() {
         LogResponse answer = new LogResponse(1, Samples.status(2, 2, 121, 121).log(),
                 List.of(new LogEntry(120, 3, "EntryNormal", 14, "put \"a\" \"1\"", "stable", true, true),
-                        new LogEntry(121, 3, "EntryConfChangeV2", 0, "", "unstable", false, false)));
+                        new LogEntry(121, 3, "EntryConfChangeV2", 0, "", "unstable", false, false)),
+                null);
         member.on("GET /v1/log?from=120&to=121&limit=5", answer);
         assertThat(run("log", "--from", "120", "--to", "121", "--limit", "5").out()).isEqualTo("""
                 member 1  first 2  snapshot 1 (term 1)  committed 121  applying 121  applied 121  stable 120  unstable 121..122
@@ -432,7 +433,8 @@ class CommandsTest {
 
     private static LogResponse entries(long from, long to) {
         return new LogResponse(1, Samples.status(2, 2, 121, 121).log(),
-                LongStream.rangeClosed(from, to).mapToObj(i -> new LogEntry(i, 3, "EntryNormal", 0, "", "stable", true, true)).toList());
+                LongStream.rangeClosed(from, to).mapToObj(i -> new LogEntry(i, 3, "EntryNormal", 0, "", "stable", true, true)).toList(),
+                null);
     }
 
     @Test
@@ -448,7 +450,7 @@ class CommandsTest {
     @Test
     void logDoesNotJoinTheLogsOfTwoMembers() {
         LogResponse rest = entries(105, 122);
-        member.on("GET /v1/log?from=100", entries(100, 104)).on("GET /v1/log", new LogResponse(2, rest.log(), rest.entries()));
+        member.on("GET /v1/log?from=100", entries(100, 104)).on("GET /v1/log", new LogResponse(2, rest.log(), rest.entries(), null));
         assertThat(run("log", "--from", "100").err()).contains("member 2 answered instead of member 1");
     }
 

@@ -29,10 +29,10 @@ class DescribeOptionTest {
 
     @BeforeEach
     void serve() {
-        KeyValue kv = new KeyValue(Bytes.utf8(KEY), POD, 5, 7, 2);
+        KeyValue kv = new KeyValue(Bytes.utf8(KEY), POD, 5, 7, 2, 0);
         member.on("GET /v1/kv/%2Fregistry%2Fa", new GetResponse(12, 7, kv)).on("GET /v1/kv/k", Samples.got(POD))
                 .on("GET /v1/kv", new RangeResponse(12, 7, List.of(kv), null))
-                .on("GET /v1/history", new HistoryResponse(7, List.of(new KeyChange(kv.key(), POD, 7, 2, null, null))))
+                .on("GET /v1/history", new HistoryResponse(7, List.of(new KeyChange(kv.key(), POD, 7, 2, null, null)), null))
                 .text("POST /v3/kv/range", 200, "application/json", "{\"header\":{\"revision\":\"7\"},\"count\":\"1\",\"kvs\":[{\"key\":\""
                         + kv.key().toBase64() + "\",\"value\":\"" + POD.toBase64() + "\"}]}");
     }

@@ -58,7 +58,7 @@ class FailuresTest {
     void missingObjectExitsWith6() {
         member.refuse("GET /v1/kv/k", ErrorCode.KEY_NOT_FOUND, null).refuse("GET /v1/leases/1a", ErrorCode.LEASE_NOT_FOUND, null)
                 .refuse("POST /v1/members/4/promote", ErrorCode.MEMBER_NOT_FOUND, Outcome.NOT_APPLIED)
-                .on("GET /v1/history", new HistoryResponse(7, List.of()));
+                .on("GET /v1/history", new HistoryResponse(7, List.of(), null));
         assertThat(run("get", "k").status()).isEqualTo(6);
         assertThat(run("history", "k").status()).isEqualTo(6);
         assertThat(run("lease", "ttl", "1a").status()).isEqualTo(6);

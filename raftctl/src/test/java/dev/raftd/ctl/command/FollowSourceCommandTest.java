@@ -34,11 +34,11 @@ class FollowSourceCommandTest {
     }
 
     private static FollowStatus leading(String state, String problem, VerifyResult verification) {
-        return new FollowStatus(state, SOURCE, true, 7, 2, 40, problem, false, verification, List.of("raise --quota"));
+        return new FollowStatus(state, SOURCE, true, 7, 2, 40, problem, false, verification, List.of("raise --quota"), null);
     }
 
     private static FollowStatus following(String problem) {
-        return new FollowStatus(FollowStatus.STANDBY, SOURCE, false, 7, 0, 0, problem, false, null, List.of());
+        return new FollowStatus(FollowStatus.STANDBY, SOURCE, false, 7, 0, 0, problem, false, null, List.of(), null);
     }
 
     private void answer(long id, long lead, FollowStatus follow) {

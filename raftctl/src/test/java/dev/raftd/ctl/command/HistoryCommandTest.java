@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HistoryCommandTest {
     private static final Bytes KEY = Bytes.utf8("k");
     private static final HistoryResponse HISTORY = new HistoryResponse(9,
-            List.of(new KeyChange(KEY, Bytes.utf8("red"), 4, 1, null, null), new KeyChange(KEY, null, 8, 0, null, null)));
+            List.of(new KeyChange(KEY, Bytes.utf8("red"), 4, 1, null, null), new KeyChange(KEY, null, 8, 0, null, null)), null);
     private static final long AT_MILLIS = LocalDateTime.of(2026, 3, 5, 14, 30, 7).atZone(ZoneId.systemDefault()).toInstant().toEpochMilli();
     private static final ChangeAuthor AUTHOR = new ChangeAuthor(8, AT_MILLIS, new ClientId("alice", "curl/8\u001b"), 2);
     private static final String JSON = FakeMember.json(HISTORY) + "\n";
@@ -52,7 +52,7 @@ class HistoryCommandTest {
 
     @Test
     void showsTheKnownAuthorsAfterTheValues() {
-        member.on("GET /v1/authors?key=k", new ChangeAuthors(List.of(AUTHOR), List.of(3L)));
+        member.on("GET /v1/authors?key=k", new ChangeAuthors(List.of(AUTHOR), List.of(3L), null));
         assertThat(ctl.run("history", "k")).isEqualTo(new Run(0, """
                 REVISION  VERSION  VALUE      TIME                 CLIENT
                        4        1  red        -                    -
@@ -76,7 +76,7 @@ class HistoryCommandTest {
 
     @Test
     void jsonOnlyAddsTheAuthor() {
-        member.on("GET /v1/authors?key=k", new ChangeAuthors(List.of(AUTHOR), List.of()));
+        member.on("GET /v1/authors?key=k", new ChangeAuthors(List.of(AUTHOR), List.of(), null));
         String out = ctl.run("history", "k", "-o", "json").out();
         assertThat(out).contains("\"version\":0,\"author\":{\"revision\":8,\"atMillis\":" + AT_MILLIS + ",\"client\":{\"name\":\"alice\"");
         assertThat(out.replaceFirst(",\"author\":.*\"member\":2}", "")).isEqualTo(JSON);
@@ -98,7 +98,7 @@ class HistoryCommandTest {
     /// A member that rejects the parameters for paging, and returns these changes.
     private Ctl ofRelease060(KeyChange... changes) {
         member.refuse("GET /v1/history", ErrorCode.INVALID_ARGUMENT, null).on("GET /v1/history?key=old",
-                new HistoryResponse(9_000, List.of(changes)));
+                new HistoryResponse(9_000, List.of(changes), null));
         return ctl;
     }
 
@@ -122,7 +122,7 @@ class HistoryCommandTest {
                 Bytes.utf8(
                         IntStream.range(0, 10_001).mapToObj(i -> "\"f" + i + "\":" + version).collect(Collectors.joining(",", "{", "}"))),
                 version, version, null, null)).toList();
-        member.on("GET /v1/history?key=wide&oldest=true", new HistoryResponse(9, changes));
+        member.on("GET /v1/history?key=wide&oldest=true", new HistoryResponse(9, changes, null));
         Run run = ctl.run("history", "wide", "--diff");
         assertThat(run.status()).isEqualTo(ExitCode.INCOMPLETE);
         assertThat(run.err()).contains("revision 2 has more differences");

@@ -42,7 +42,7 @@ class MemberLogsTest {
         long committed = member.log().committed();
         return new LogResponse(member.self().id(), member.log(), LongStream.rangeClosed(from, to)
                 .mapToObj(i -> new LogEntry(i, i <= 100 ? 2 : term, "EntryNormal", 1, "put", "stable", i <= committed, i <= committed))
-                .toList());
+                .toList(), null);
     }
 
     @Test
@@ -50,7 +50,7 @@ class MemberLogsTest {
         one.on("GET /v1/log?from=113&to=122", log(leader, 113, 122, 3)).on("GET /v1/log?from=100&to=110", log(leader, 100, 101, 3))
                 .on("GET /v1/log?from=102&to=110", log(leader, 102, 110, 3));
         LogResponse shorter = new LogResponse(2, new RaftLogStatus(2, 110, lagging.log().snapshot(), 100, 100, 100, lagging.log().stable()),
-                List.of());
+                List.of(), null);
         two.on("GET /v1/log?from=113&to=122", shorter).on("GET /v1/log?from=100&to=110", log(lagging, 100, 110, 2));
         assertThat(Ctl.at(one.url()).run("log", "--all").out()).containsSubsequence("| 100  101  102 ", "|[2]  [3]  [3] ", "|[2]   2    2 ",
                 "| ?    ?    ? ", "|      !    ! ", "\n\n", "| 113 ", "| ^ ", "member 3: connection refused");

@@ -33,7 +33,10 @@ final class MembersShrinkTest {
 
     private static MembersResponse list(List<Long> ids, long leader) {
         return new MembersResponse("c", 1,
-                ids.stream().map(id -> new Member(id, "http://db-" + (id - 1) + ".db:2380", null, false, id == leader)).toList());
+                ids.stream()
+                        .map(id -> new Member(id, "http://db-" + (id - 1) + ".db:2380", null, false, id == leader, null, null, List.of()))
+                        .toList(),
+                null);
     }
 
     /// Prepares the responses for the next step.
@@ -72,7 +75,8 @@ final class MembersShrinkTest {
     @Test
     void drainsAMemberBeforeItRemovesIt() {
         MembersResponse four = new MembersResponse("c", 1, list(FOUR, 1).members().stream()
-                .map(each -> new Member(each.id(), each.peerUrl(), member.url(), false, each.leader())).toList());
+                .map(each -> new Member(each.id(), each.peerUrl(), member.url(), false, each.leader(), null, null, List.of())).toList(),
+                null);
         state(four, FOUR, FOUR);
         state(four, FOUR, FOUR);
         state(list(THREE, 1), THREE, THREE);

@@ -47,14 +47,14 @@ class WhyCheckTest {
 
     @Test
     void aWarningCannotAddPerformanceData() {
-        Run run = cluster(new Alarm("odd", "a|b=1\nOK", "look")).run("why", "--check");
+        Run run = cluster(new Alarm("odd", "a|b=1\nOK", "look", null, null)).run("why", "--check");
         assertThat(run.status()).isEqualTo(1);
         assertThat(run.out()).startsWith("WARNING: alarm: odd: a\\x7cb=1\\nOK\nnext: look\n");
     }
 
     @Test
     void aFullStoreIsCriticalOnlyWithTheOption() {
-        Ctl ctl = cluster(new Alarm("store_full", "the store is full", "delete keys"));
+        Ctl ctl = cluster(new Alarm("store_full", "the store is full", "delete keys", null, null));
         Run run = ctl.run("why", "--check");
         assertThat(run.status()).isEqualTo(2);
         assertThat(run.out()).startsWith("CRITICAL: store_full: the store is full");

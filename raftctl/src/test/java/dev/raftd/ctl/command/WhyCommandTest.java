@@ -283,7 +283,7 @@ class WhyCommandTest {
                 other.lead(), other.leaderChanges(), other.starts(), other.members(), other.status(), other.election(), other.leading(),
                 other.waiting(),
                 other.entry(),
-                other.loop(), other.cpu(), other.writer(), other.heard(), other.links()));
+                other.loop(), other.cpu(), other.writer(), other.heard(), other.links(), null, null, null));
         assertThat(Ctl.at(one.url(), two.url()).run("why").out()).contains("wrong_cluster: the endpoints belong to different clusters: "
                 + two.url() + " is a member of c2, the others of c1").contains("pass the endpoints of one cluster with -e");
     }
@@ -349,7 +349,7 @@ class WhyCommandTest {
     void anEndpointOnTheMachineOfANewMemberCountsAsItsClientUrl() {
         String closed = FakeMember.closedUrl().replace("127.0.0.1", "localhost");
         one.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, one.url(), true),
-                new Member(3, "http://localhost:2380", null, true, false)));
+                new Member(3, "http://localhost:2380", null, true, false, null, null, List.of())));
         assertThat(Ctl.at(one.url(), closed).run("why").out()).contains("member 3 did not answer").doesNotContain("has not announced");
     }
 }

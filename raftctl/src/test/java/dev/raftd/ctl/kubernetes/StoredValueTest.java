@@ -44,7 +44,7 @@ class StoredValueTest {
     void printsTheSameTextAsKubectl(String name) throws Exception {
         String expected = StoredSamples.ofKubectl(name);
         long revision = new ObjectMapper().readTree(expected).at("/metadata/resourceVersion").asLong();
-        JsonNode object = StoredValue.read(new KeyValue(KEY, stored(name), 1, revision, 1));
+        JsonNode object = StoredValue.read(new KeyValue(KEY, stored(name), 1, revision, 1, 0));
 
         assertThat(printed(out -> ObjectPrinter.json(out).print(object))).isEqualTo(expected);
     }
@@ -52,7 +52,7 @@ class StoredValueTest {
     @Test
     void otherJsonKeepsItsNumbersAndGetsNoResourceVersion() throws Exception {
         String text = "{\"metadata\":{},\"lsn\":123456789012345678901234567890,\"ratio\":1.10}";
-        assertThat(StoredValue.read(new KeyValue(KEY, Bytes.utf8(text), 1, 7, 1))).hasToString(text);
+        assertThat(StoredValue.read(new KeyValue(KEY, Bytes.utf8(text), 1, 7, 1, 0))).hasToString(text);
     }
 
     @Test

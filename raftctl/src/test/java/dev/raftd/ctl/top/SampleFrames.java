@@ -51,7 +51,7 @@ final class SampleFrames {
                         new WatchStatus(2, 0, 0, "", 0)),
                 new DiskStatus(false, 5L << 30, 64 << 20,
                         new ScrubStatus(256 << 10, new ScrubPass(1 << 20, 4 << 20), 9 << 20, 2, 0)),
-                List.of(alarms), 44, 3_723_000, activity);
+                List.of(alarms), 44, 3_723_000, activity, null, null, null, null);
     }
 
     static StatusResponse leader() {
@@ -80,7 +80,7 @@ final class SampleFrames {
                 MemberRow.unreachable(3, 72, "connection refused"),
                 MemberRow.of(
                         status(4, "StateFollower", log(3001, 3000, 5_000, 5_400, 5_600, 5_600), activity(5_000, 80, 100_000_000L, 70, 0),
-                                List.of(), new Alarm("no_space", "the disk is full", "free space")),
+                                List.of(), new Alarm("no_space", "the disk is full", "free space", null, null)),
                         null)));
     }
 }

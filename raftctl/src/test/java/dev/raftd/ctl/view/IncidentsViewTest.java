@@ -32,9 +32,9 @@ class IncidentsViewTest {
     @Test
     void highestMeasurementsAreShownWithTheirTime() {
         IncidentsResponse leader = new IncidentsResponse(1, List.of(),
-                List.of(new LoadSample(10_000, 3, List.of(new LinkSample(2, 1, 500, 0))),
-                        new LoadSample(20_000, 250, List.of(new LinkSample(2, -1, 9_000, 4_000))),
-                        new LoadSample(30_000, 250, List.of(new LinkSample(2, 40, 0, 0)))));
+                List.of(new LoadSample(10_000, 3, List.of(new LinkSample(2, 1, 500, 0)), null),
+                        new LoadSample(20_000, 250, List.of(new LinkSample(2, -1, 9_000, 4_000)), null),
+                        new LoadSample(30_000, 250, List.of(new LinkSample(2, 40, 0, 0)), null)));
         assertThat(printed(0, leader).lines().map(line -> line.replaceFirst("\\S+:00:", ""))).containsExactly("no incidents", "",
                 "MEMBER  MEASUREMENT                                HIGHEST  TIME",
                 "1       disk sync                                  250 ms   20",

@@ -19,7 +19,7 @@ final class SpaceViewTest {
 
     private static List<String> lines(SpaceNode root, int columns) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        SpaceView.print(new SpaceResponse(2, 99, 3_600_000, root),
+        SpaceView.print(new SpaceResponse(2, 99, 3_600_000, root, false),
                 new LineOutput(new PrintStream(bytes, true, StandardCharsets.UTF_8), false, () -> columns));
         return bytes.toString(StandardCharsets.UTF_8).lines().toList();
     }

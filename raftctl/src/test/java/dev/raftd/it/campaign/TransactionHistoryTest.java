@@ -40,7 +40,7 @@ class TransactionHistoryTest {
     }
 
     private static KeyValue kv(Bytes key, String value, long revision) {
-        return new KeyValue(key, Bytes.utf8(value), 2, revision, 1);
+        return new KeyValue(key, Bytes.utf8(value), 2, revision, 1, 0);
     }
 
     private void assertContradiction(String text) {

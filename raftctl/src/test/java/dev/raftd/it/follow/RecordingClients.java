@@ -81,7 +81,7 @@ final class RecordingClients {
                 return new OperationOutcome.NotApplied();
             }
             KeyValue found = range.getKvsList().stream().findFirst().map(kv -> new KeyValue(key, Bytes.of(kv.getValue().toByteArray()),
-                    kv.getCreateRevision(), kv.getModRevision(), kv.getVersion())).orElse(null);
+                    kv.getCreateRevision(), kv.getModRevision(), kv.getVersion(), 0)).orElse(null);
             seen.put(key, found == null ? KeyWrite.ABSENT : found.modRevision());
             return new OperationOutcome.GetOutcome(NO_INDEX, range.getHeader().getRevision(), found);
         }

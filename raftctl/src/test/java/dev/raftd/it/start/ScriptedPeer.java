@@ -70,7 +70,7 @@ final class ScriptedPeer implements AutoCloseable {
         long cluster = answer.startsWith("other") ? OTHER_CLUSTER : answer.equals("lost") ? 0 : ids.cluster();
         switch (target) {
             case "GET /raft/v1/cluster" -> {
-                return isWaiting ? null : new MembersResponse(Identity.hex(cluster), 9, members());
+                return isWaiting ? null : new MembersResponse(Identity.hex(cluster), 9, members(), null);
             }
             case "GET /raft/v1/repair" -> {
                 surveys.incrementAndGet();
@@ -96,12 +96,13 @@ final class ScriptedPeer implements AutoCloseable {
 
     private List<Member> members() {
         List<Member> members = new ArrayList<>();
-        members.add(new Member(ids.of("a"), "unix://a", "unix://client-a", false, !answer.equals("leaderless")));
-        members.add(new Member(ids.of("c"), "unix://c", "unix://client-c", false, false));
+        members.add(new Member(ids.of("a"), "unix://a", "unix://client-a", false, !answer.equals("leaderless"), null, null, List.of()));
+        members.add(new Member(ids.of("c"), "unix://c", "unix://client-c", false, false, null, null, List.of()));
         if (hasGranted || answer.equals("other-added")) {
-            members.add(new Member(NEW_ID, "unix://b", null, true, false));
+            members.add(new Member(NEW_ID, "unix://b", null, true, false, null, null, List.of()));
         } else if (!answer.equals("other") && !answer.equals("removed")) {
-            members.add(new Member(ids.of("b"), "unix://b", answer.endsWith("expects") ? null : "unix://client", false, false));
+            members.add(new Member(ids.of("b"), "unix://b", answer.endsWith("expects") ? null : "unix://client", false, false, null, null,
+                    List.of()));
         }
         return members;
     }

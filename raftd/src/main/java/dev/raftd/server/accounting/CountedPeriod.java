@@ -82,6 +82,7 @@ final class CountedPeriod {
                 contended.rows().stream().map(
                         row -> new HotKey(row.key, row.value.load.failedCompares(), row.value.mainPartner(),
                                 row.value.partners.rows().size()))
-                        .toList());
+                        .toList(),
+                false);
     }
 }

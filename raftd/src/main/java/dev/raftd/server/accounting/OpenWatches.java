@@ -48,6 +48,6 @@ public final class OpenWatches {
                 .limit(ClientsMerge.ROWS_MAX)
                 .map(row -> new ClientLoad(row.getKey(), Load.NONE, row.getValue().watches, null, null, row.getValue().prefixes.heaviest()))
                 .toList();
-        return new ClientsResponse(List.of(), List.of(), 0, Load.NONE, total, 0, rows, List.of(), List.of());
+        return new ClientsResponse(List.of(), List.of(), 0, Load.NONE, total, 0, rows, List.of(), List.of(), false);
     }
 }

@@ -48,7 +48,7 @@ record Overview(long member, boolean healthy, HealthCheck.Severity severity, Str
         HealthCheck check = HealthCheck.of(new ClusterEvidence(evidence, silent));
         Diagnosis diagnosis = check.diagnosis();
         Member self = own.members().stream().filter(member -> member.id() == own.id()).findFirst()
-                .orElseGet(() -> new Member(own.id(), "", null, true, false));
+                .orElseGet(() -> new Member(own.id(), "", null, true, false, null, null, List.of()));
         List<MemberState> members = Stream.concat(Stream.of(self), answers.stream().map(PeerAnswer::member))
                 .sorted(Comparator.comparing(Member::id, Long::compareUnsigned)).map(member -> state(member, evidence)).toList();
         return new Overview(own.id(), diagnosis.healthy(), check.severity(), diagnosis.headline(),

@@ -315,7 +315,7 @@ public final class Archiver {
         String location = settings.target().location();
         long term = source.leadingTerm();
         if (term == 0) {
-            return new BackupStatus(location, false, 0, 0, 0, 0, null, false, false, null, null, lost(List.of()));
+            return new BackupStatus(location, false, 0, 0, 0, 0, null, false, false, null, null, lost(List.of()), null, false);
         }
         long now = clock.millis();
         ChunkWriter current = writer;

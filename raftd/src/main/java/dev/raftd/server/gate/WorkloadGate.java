@@ -70,7 +70,7 @@ public final class WorkloadGate {
                     return true;
                 });
             }
-            reply.ok(new ChangeAuthors(authors.of(changes::contains), List.of()));
+            reply.ok(new ChangeAuthors(authors.of(changes::contains), List.of(), null));
         }));
     }
 

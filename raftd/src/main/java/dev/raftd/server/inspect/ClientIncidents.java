@@ -75,7 +75,7 @@ final class ClientIncidents {
             if (begins) {
                 List<ClientFinding> plain = of(code, ClientTrouble.incidents(List.of(withoutKeys.apply(workload))));
                 Incident begun = new Incident(nowMillis, code.toString(), 0, news < plain.size() ? plain.get(news).sentence() : "",
-                        current.get(news).sentence());
+                        current.get(news).sentence(), null);
                 known.add(Subject.of(current.get(news)));
                 ongoing.put(code, new Episode(begun, known));
                 log.add(begun);

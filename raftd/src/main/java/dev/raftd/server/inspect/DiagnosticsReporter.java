@@ -119,7 +119,7 @@ final class DiagnosticsReporter {
                 observed.view().members(), loopPart.status, loopPart.election, loopPart.leading, loopPart.waiting, loopPart.entry,
                 observed.loop(), observed.cpu(), writer(observed, loopPart.status), observed.peers().heard(), observed.peers().links(),
                 tls.get(),
-                counters.valueReads.evidence(nanoTime.getAsLong()));
+                counters.valueReads.evidence(nanoTime.getAsLong()), null);
     }
 
     private GrowthSamples.LogEnd logEnd(Observation observed, StatusResponse status) {

@@ -77,7 +77,7 @@ public record MemberView(StoreState store, Supplier<StoreView> reader, ConfState
 
     /// The members as an API response.
     public MembersResponse members(String clusterId) {
-        return new MembersResponse(clusterId, store.appliedIndex(), members());
+        return new MembersResponse(clusterId, store.appliedIndex(), members(), null);
     }
 
     public List<Member> members() {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 final class AccountsTest {
     private static final ClientId APP = new ClientId("app", "go");
-    private static final Load PUT = new Load(new Load.Calls(1, 1, 500, 0, 0), 100, 0, 0, 0);
+    private static final Load PUT = new Load(new Load.Calls(1, 1, 500, 0, 0), 100, 0, 0, 0, 0);
 
     private long nowNanos = Long.MAX_VALUE - 1_000;
     private final Accounts accounts = new Accounts(1, () -> nowNanos);

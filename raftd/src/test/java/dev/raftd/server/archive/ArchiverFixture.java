@@ -169,6 +169,6 @@ abstract class ArchiverFixture {
     /// The status of a leader that writes the first timeline.
     BackupStatus status(long index, long revision, long lagEntries, long lagMillis, String problem) throws IOException {
         return new BackupStatus(root.toString(), true, index, revision, lagEntries, lagMillis, problem, false, false,
-                TimelineTree.read(target.directory).timelines().getFirst().label(), null, List.of());
+                TimelineTree.read(target.directory).timelines().getFirst().label(), null, List.of(), null, false);
     }
 }

@@ -122,7 +122,7 @@ class CheckersTest {
         history.respond(history.invoke(1, put("a", "2")), new OperationOutcome.NotApplied());
         int read = history.invoke(2, get("a"));
         var kv = current.kv();
-        history.respond(read, new OperationOutcome.GetOutcome(1, 1, new dev.raftd.api.KeyValue(kv.key(), Bytes.utf8("2"), 1, 2, 2)));
+        history.respond(read, new OperationOutcome.GetOutcome(1, 1, new dev.raftd.api.KeyValue(kv.key(), Bytes.utf8("2"), 1, 2, 2, 0)));
         assertIllegal();
     }
 

@@ -75,7 +75,7 @@ class RandomHistoryTest {
             RecordedOperation o = all.get(wrong);
             OperationOutcome.GetOutcome got = (OperationOutcome.GetOutcome) o.outcome();
             KeyValue kv = got.kv();
-            KeyValue falsified = new KeyValue(kv.key(), kv.value(), kv.createRevision(), kv.modRevision(), kv.version() + 1);
+            KeyValue falsified = new KeyValue(kv.key(), kv.value(), kv.createRevision(), kv.modRevision(), kv.version() + 1, 0);
             all.set(wrong, new RecordedOperation(o.process(), o.request(), o.call(), o.ret(),
                     new OperationOutcome.GetOutcome(got.index(), got.revision(), falsified)));
             History h = new History(all);

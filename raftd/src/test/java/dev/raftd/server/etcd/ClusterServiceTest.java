@@ -35,8 +35,10 @@ final class ClusterServiceTest {
     private void members(long... ids) {
         requests.members = new MembersResponse("c-1", 7,
                 LongStream.of(ids).mapToObj(
-                        id -> new Member(id, "http://127.0.0.1:" + id, id == NEVER_STARTED ? null : "http://c" + id, id == 4, id == 1))
-                        .toList());
+                        id -> new Member(id, "http://127.0.0.1:" + id, id == NEVER_STARTED ? null : "http://c" + id, id == 4, id == 1, null,
+                                null, List.of()))
+                        .toList(),
+                null);
     }
 
     private TestCall call(String method, MessageLite.Builder request) {

@@ -599,8 +599,8 @@ final class EtcdServicesTest {
 
     @Test
     void statusOmitsTheConnectionLimitAlarm() throws InterruptedException {
-        requests.replaceAlarms(new Alarm("too_many_connections", "it rejects new clients", "close some"),
-                new Alarm("no_space", "the disk is full", "free space"));
+        requests.replaceAlarms(new Alarm("too_many_connections", "it rejects new clients", "close some", null, null),
+                new Alarm("no_space", "the disk is full", "free space", null, null));
         assertThat(call("etcdserverpb.Maintenance/Status", EtcdApi.StatusRequest.newBuilder(), EtcdApi.StatusResponse.class)
                 .getErrorsList()).containsExactly("the disk is full");
     }
@@ -646,7 +646,8 @@ final class EtcdServicesTest {
     @Test
     void clientsCanAddALimitedNumberOfLearners() throws InterruptedException {
         EtcdApi.MemberAddRequest.Builder add = EtcdApi.MemberAddRequest.newBuilder().addPeerURLs("http://127.0.0.1:9").setIsLearner(true);
-        requests.members = new MembersResponse("c-1", 7, List.of(new Member(3, "http://127.0.0.1:3", null, true, false)));
+        requests.members = new MembersResponse("c-1", 7,
+                List.of(new Member(3, "http://127.0.0.1:3", null, true, false, null, null, List.of())), null);
         assertThat(open("etcdserverpb.Cluster/MemberAdd").request(add).end()).isEqualTo(EtcdErrors.TOO_MANY_LEARNERS);
     }
 
@@ -670,7 +671,8 @@ final class EtcdServicesTest {
     }
 
     private TestCall updatePeerUrl(String url) {
-        requests.members = new MembersResponse("c-1", 7, List.of(new Member(3, "http://127.0.0.1:3", null, true, false)));
+        requests.members = new MembersResponse("c-1", 7,
+                List.of(new Member(3, "http://127.0.0.1:3", null, true, false, null, null, List.of())), null);
         return open("etcdserverpb.Cluster/MemberUpdate").request(EtcdApi.MemberUpdateRequest.newBuilder().setID(3).addPeerURLs(url));
     }
 

@@ -12,8 +12,8 @@ final class PeerDocumentsTest {
     void membersHaveTheFieldsOfEtcdInItsOrder() {
         List<Member> members = List.of(new Member(1, "http://a:1", "http://a:2", false, true, null, "a", List.of("http://a:3")),
                 new Member(2, "http://b:1", "http://b:2", true, false, null, "b", List.of()),
-                new Member(Long.MAX_VALUE, "http://c:1", null, true, false));
-        assertThat(PeerDocuments.members(new MembersResponse("1", 1, members))).isEqualTo("""
+                new Member(Long.MAX_VALUE, "http://c:1", null, true, false, null, null, List.of()));
+        assertThat(PeerDocuments.members(new MembersResponse("1", 1, members, null))).isEqualTo("""
                 [{"id":1,"peerURLs":["http://a:1"],"name":"a","clientURLs":["http://a:2","http://a:3"]},\
                 {"id":2,"peerURLs":["http://b:1"],"isLearner":true,"name":"b","clientURLs":["http://b:2"]},\
                 {"id":9223372036854775807,"peerURLs":["http://c:1"],"isLearner":true}]
@@ -22,6 +22,6 @@ final class PeerDocumentsTest {
 
     @Test
     void aMemberThatKnowsNoMembersHasNoList() {
-        assertThat(PeerDocuments.members(new MembersResponse("1", 0, List.of()))).isNull();
+        assertThat(PeerDocuments.members(new MembersResponse("1", 0, List.of(), null))).isNull();
     }
 }

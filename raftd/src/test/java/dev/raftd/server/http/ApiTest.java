@@ -48,7 +48,7 @@ class ApiTest extends ServerTest {
         assertThat(JSON.readValue(put.body(), WriteResponse.class)).isEqualTo(new WriteResponse(1, 1, 2, false));
 
         GetResponse got = JSON.readValue(ask("GET /v1/kv/a").body(), GetResponse.class);
-        assertThat(got).isEqualTo(new GetResponse(1, 2, new KeyValue(Bytes.utf8("a"), Bytes.utf8("one"), 2, 2, 1)));
+        assertThat(got).isEqualTo(new GetResponse(1, 2, new KeyValue(Bytes.utf8("a"), Bytes.utf8("one"), 2, 2, 1, 0)));
 
         assertThat(JSON.readValue(ask("DELETE /v1/kv/a").body(), WriteResponse.class)).isEqualTo(new WriteResponse(2, 1, 3, true));
         RawClient.Response missing = ask("GET /v1/kv/a");
@@ -213,7 +213,7 @@ class ApiTest extends ServerTest {
         assertHealth(503, "false", "RAFT NO LEADER");
         assertThat(ask("GET /health?serializable=true").status()).isEqualTo(200);
         requests.leader = 1;
-        requests.replaceAlarms(new Alarm("store_full", "no room", "delete keys"));
+        requests.replaceAlarms(new Alarm("store_full", "no room", "delete keys", null, null));
         assertHealth(503, "false", "ALARM NOSPACE");
         assertThat(ask("GET /health?exclude=NOSPACE&exclude=CORRUPT").status()).isEqualTo(200);
         requests.replaceAlarms();

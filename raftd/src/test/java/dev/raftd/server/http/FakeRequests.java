@@ -109,8 +109,8 @@ import org.jspecify.annotations.Nullable;
 public final class FakeRequests implements Requests, Inspection {
     private volatile AuthListener authListener = AuthListener.NONE;
     public static final int ELECTION_MILLIS = 1_000;
-    static final Member MEMBER = new Member(1, "http://127.0.0.1:2380", "http://127.0.0.1:2379", false, true);
-    static final MembersResponse MEMBERS = new MembersResponse("c-1", 7, List.of(MEMBER));
+    static final Member MEMBER = new Member(1, "http://127.0.0.1:2380", "http://127.0.0.1:2379", false, true, null, null, List.of());
+    static final MembersResponse MEMBERS = new MembersResponse("c-1", 7, List.of(MEMBER), null);
     static final JourneyPart JOURNEY = new JourneyPart(1, "leader", 7, 2, "EntryNormal", "put \"k\" \"v\"", List.of(1L), List.of(), 5_000,
             List.of(new JourneyStage("appended", 0, 0), new JourneyStage("committed", 1, 10)), List.of(), 0);
     static final RaftLogStatus LOG = new RaftLogStatus(1, 2, new SnapshotPosition(0, 0), 2, 2, 2, new StablePart(2, 3, 3, 0));
@@ -339,9 +339,9 @@ public final class FakeRequests implements Requests, Inspection {
         answer("why " + index, reply,
                 new Evidence(1, "c-1", 100, 10, null, status.raft().role(), 3, 1, 0, 0, List.of(MEMBER), status, null, null, null,
                         null, new Evidence.Loop(0, false, 0, 0, 0, -1), Evidence.Cpu.IDLE,
-                        new Evidence.Writer(false, 1 << 30, 0, 0, new Evidence.RecentSyncs(1, 1, 0)),
+                        new Evidence.Writer(false, 1 << 30, 0, 0, new Evidence.RecentSyncs(1, 1, 0), null),
                         List.of(),
-                        List.of()));
+                        List.of(), null, null, null));
     }
 
     @Override
@@ -408,7 +408,7 @@ public final class FakeRequests implements Requests, Inspection {
     @Override
     public void log(long from, long to, int limit, Reply<LogResponse> reply) {
         LogEntry entry = new LogEntry(1, 1, "EntryNormal", 3, entryText, "stable", true, true);
-        answer("log " + from + " " + to + " " + limit, reply, new LogResponse(1, LOG, List.of(entry)));
+        answer("log " + from + " " + to + " " + limit, reply, new LogResponse(1, LOG, List.of(entry), null));
     }
 
     @Override

@@ -55,9 +55,9 @@ class JourneyEndpointTest extends ServerTest {
         Member[] all = new Member[1 + others.length];
         all[0] = FakeRequests.MEMBER;
         for (int i = 0; i < others.length; i++) {
-            all[i + 1] = new Member(i + 2, others[i], null, false, false);
+            all[i + 1] = new Member(i + 2, others[i], null, false, false, null, null, List.of());
         }
-        requests.members = new MembersResponse("c-1", 7, List.of(all));
+        requests.members = new MembersResponse("c-1", 7, List.of(all), null);
     }
 
     @AfterEach

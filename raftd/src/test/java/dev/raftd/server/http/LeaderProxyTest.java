@@ -154,9 +154,9 @@ class LeaderProxyTest extends ServerTest {
 
     @Test
     void aLongResponseIsForwardedIfThereIsMemoryForIt() throws Exception {
-        Member member = new Member(7, "http://" + "x".repeat(2 << 20) + ":2380", null, false, true);
+        Member member = new Member(7, "http://" + "x".repeat(2 << 20) + ":2380", null, false, true, null, null, List.of());
         leaderRequests.membersFail = true;
-        leaderRequests.members = new MembersResponse("c-1", 7, List.of(member));
+        leaderRequests.members = new MembersResponse("c-1", 7, List.of(member), null);
         assertThat(ask("DELETE /v1/members/4").body()).contains(member.peerUrl());
         budget("requests").acquireAnyway(budget("requests").max() - (1 << 20));
         RawClient.Response response = ask("DELETE /v1/members/4");

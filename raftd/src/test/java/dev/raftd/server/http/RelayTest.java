@@ -28,7 +28,7 @@ final class RelayTest extends ServerTest {
         second = secondRequests.port(2);
         secondPeerPort = new TestPeer(2, second);
         requests.members = new MembersResponse("c-1", 7,
-                List.of(FakeRequests.MEMBER, new Member(2, secondPeerPort.url(), null, false, false)));
+                List.of(FakeRequests.MEMBER, new Member(2, secondPeerPort.url(), null, false, false, null, null, List.of())), null);
     }
 
     @AfterEach

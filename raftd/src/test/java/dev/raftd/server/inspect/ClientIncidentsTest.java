@@ -23,11 +23,11 @@ final class ClientIncidentsTest {
     private void refuse(String... clients) {
         Accounts accounts = new Accounts(1, () -> 0);
         for (String client : clients) {
-            accounts.add(new ClientId(client, ""), Bytes.utf8("secret/a"), new Load(new Load.Calls(9, 9, 0, 9, 0), 0, 0, 0, 0),
+            accounts.add(new ClientId(client, ""), Bytes.utf8("secret/a"), new Load(new Load.Calls(9, 9, 0, 9, 0), 0, 0, 0, 0, 0),
                     ErrorCode.PERMISSION_DENIED);
         }
         ClientsResponse counts = accounts.report(Accounts.Window.RECENT);
-        incidents.sample(new Workload(counts, counts, 0, 0), WorkloadGate::withoutKeys, 1_000);
+        incidents.sample(new Workload(counts, counts, 0, 0, null, null, null), WorkloadGate::withoutKeys, 1_000);
     }
 
     @Test

@@ -32,7 +32,7 @@ class IncidentWatchTest {
 
     private static Link link(String cause, long connectMillis, Exit exit) {
         return new Link(2, "http://peer2", cause.isEmpty(), 9_000, 0, cause, "", 0, 100, -1, connectMillis, PacketLoss.NONE, null, exit,
-                null, 0);
+                null, 0, Evidence.PathEvidence.UNKNOWN);
     }
 
     /// Takes the next second's sample, and returns the incidents that it added.
@@ -62,7 +62,8 @@ class IncidentWatchTest {
     @Test
     void aConnectionThatBreaksBetweenTwoSamplesIsRecorded() {
         sample();
-        link = new Link(2, "http://peer2", true, 400, 1, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null, 0);
+        link = new Link(2, "http://peer2", true, 400, 1, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null, 0,
+                Evidence.PathEvidence.UNKNOWN);
         assertThat(sample()).containsExactly("unreachable 2: the connection to member 2 at http://peer2 broke briefly");
         link = link("", 1, null);
         assertThat(sample()).containsExactly("unreachable 2: ended after 1 s");
@@ -80,9 +81,9 @@ class IncidentWatchTest {
 
     @Test
     void aLackOfCpuOrMemoryIsRecorded() {
-        cpu = new Cpu(0, 0, 4_000, 0, 0, 0, 0, 0);
+        cpu = new Cpu(0, 0, 4_000, 0, 0, 0, 0, 0, null);
         assertThat(sample()).containsExactly("cpu_starved 1: this member waited for a processor for 4000 ms of the last 10 s");
-        cpu = new Cpu(20, 2_500, 0, 3_000, 300, 0, 0, 90);
+        cpu = new Cpu(20, 2_500, 0, 3_000, 300, 0, 0, 90, null);
         assertThat(sample()).containsExactly("memory_short 1: garbage collection took 3000 ms of the last 10 s",
                 "cpu_starved 1: ended after 1 s");
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.api.ApiJson;
 import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence.PacketLoss;
+import dev.raftd.api.Evidence.PathEvidence;
 import dev.raftd.api.IncidentsResponse.ActivitySample;
 import dev.raftd.api.IncidentsResponse.LinkSample;
 import dev.raftd.api.IncidentsResponse.LoadSample;
@@ -20,13 +21,14 @@ class SampleLogTest {
     void aSampleIsKeptForEachTenSecondsOfTheLastHour() {
         SampleLog log = new SampleLog(new LogProgress(), new Counters());
         List<Link> links = List
-                .of(new Link(2, "http://peer2", true, 9_000, 0, "", "", 0, 100, -1, 7, PacketLoss.NONE, null, null, null, 0));
+                .of(new Link(2, "http://peer2", true, 9_000, 0, "", "", 0, 100, -1, 7, PacketLoss.NONE, null, null, null, 0,
+                        PathEvidence.UNKNOWN));
         for (int second = 0; second < 2 * HOUR_SECONDS; second++) {
             log.sample(links, null, 12, second * 1_000L);
         }
         assertThat(log.since(0)).hasSize(360);
         assertThat(log.since(0).getFirst())
-                .isEqualTo(new LoadSample(HOUR_SECONDS * 1_000L, 12, List.of(new LinkSample(2, 7, 0, 0))));
+                .isEqualTo(new LoadSample(HOUR_SECONDS * 1_000L, 12, List.of(new LinkSample(2, 7, 0, 0)), null));
         assertThat(log.since(0).getLast().atMillis()).isEqualTo((2 * HOUR_SECONDS - 10) * 1_000L);
     }
 
@@ -52,7 +54,7 @@ class SampleLogTest {
     void samplesOfAnEarlierReleaseAreRestored() {
         SampleLog log = new SampleLog(new LogProgress(), new Counters());
         assertThat(log.records().restore("{\"atMillis\":5,\"syncMillis\":2,\"links\":[]}\n")).isTrue();
-        assertThat(log.since(0)).containsExactly(new LoadSample(5, 2, List.of()));
+        assertThat(log.since(0)).containsExactly(new LoadSample(5, 2, List.of(), null));
     }
 
     @Test
@@ -60,7 +62,9 @@ class SampleLogTest {
         SampleLog log = new SampleLog(new LogProgress(), new Counters());
         for (int second = 0; second <= 20; second++) {
             long connectMillis = second == 4 ? 900 : 7;
-            log.sample(List.of(new Link(2, "", true, 9_000, 0, "", "", 0, 100, -1, connectMillis, PacketLoss.NONE, null, null, null, 0)),
+            log.sample(
+                    List.of(new Link(2, "", true, 9_000, 0, "", "", 0, 100, -1, connectMillis, PacketLoss.NONE, null, null, null, 0,
+                            PathEvidence.UNKNOWN)),
                     null, 12, second * 1_000L);
         }
         assertThat(log.since(0)).extracting(sample -> sample.links().getFirst().roundTripMillis()).containsExactly(7L, 900L, 7L);

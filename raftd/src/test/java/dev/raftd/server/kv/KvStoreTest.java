@@ -62,11 +62,11 @@ class KvStoreTest {
         driver.apply(put("other", "x"));
         driver.apply(put("a", "1"));
         driver.apply(put("a", "2"));
-        assertThat(get("a")).isEqualTo(new KeyValue(A, Bytes.utf8("2"), 3, 4, 2));
+        assertThat(get("a")).isEqualTo(new KeyValue(A, Bytes.utf8("2"), 3, 4, 2, 0));
         driver.apply(delete("a"));
         assertThat(get("a")).isNull();
         driver.apply(put("a", "3"));
-        assertThat(get("a")).isEqualTo(new KeyValue(A, Bytes.utf8("3"), 6, 6, 1));
+        assertThat(get("a")).isEqualTo(new KeyValue(A, Bytes.utf8("3"), 6, 6, 1, 0));
     }
 
     @Test
@@ -76,8 +76,8 @@ class KvStoreTest {
                 List.of(new Operation.Put(A, Bytes.utf8("1")), RangeQuery.of(KeyRange.ALL), new Operation.Delete(KeyRange.of(B), true)),
                 List.of());
         WriteResult.Applied done = driver.applied(transfer);
-        KeyValue a = new KeyValue(A, Bytes.utf8("1"), 3, 3, 1);
-        KeyValue b = new KeyValue(B, Bytes.utf8("old"), 2, 2, 1);
+        KeyValue a = new KeyValue(A, Bytes.utf8("1"), 3, 3, 1, 0);
+        KeyValue b = new KeyValue(B, Bytes.utf8("old"), 2, 2, 1, 0);
         assertThat(done).isEqualTo(new WriteResult.Applied(3, true, List.of(new OperationResult.PutResult(3, 3, 1, null),
                 new RangeResult(3, List.of(a, b), false, 2), new OperationResult.Deleted(3, 1, List.of(b)))));
         assertThat(driver.applied(transfer)).isEqualTo(new WriteResult.Applied(3, false, List.of()));
@@ -107,7 +107,7 @@ class KvStoreTest {
                 List.of(new Operation.Delete(KeyRange.ALL, false), new Operation.Put(A, Bytes.utf8("2"))), List.of());
         assertThat(WriteCheck.of(replace, 128)).isNull();
         driver.apply(replace);
-        assertThat(get("a")).isEqualTo(new KeyValue(A, Bytes.utf8("2"), 3, 3, 1));
+        assertThat(get("a")).isEqualTo(new KeyValue(A, Bytes.utf8("2"), 3, 3, 1, 0));
         assertThat(driver.view().range(RangeQuery.of(KeyRange.ALL).at(2)).kvs()).extracting(KeyValue::modRevision).containsExactly(2L);
     }
 

@@ -228,15 +228,15 @@ class StateHashTest {
                 if (bit >= 0) {
                     value[bit / 8] = (byte) (1 << bit % 8);
                 }
-                assertThat(seen.add(StateHash.of(new KeyValue(Bytes.EMPTY, Bytes.of(value), 1, 1, 1)))).as("%d/%d", bit, size).isTrue();
+                assertThat(seen.add(StateHash.of(new KeyValue(Bytes.EMPTY, Bytes.of(value), 1, 1, 1, 0)))).as("%d/%d", bit, size).isTrue();
             }
         }
     }
 
     @Test
     void theBoundaryBetweenKeyAndValueChangesTheHash() {
-        assertThat(StateHash.of(new KeyValue(Bytes.utf8("ab"), Bytes.utf8("c"), 1, 1, 1)))
-                .isNotEqualTo(StateHash.of(new KeyValue(Bytes.utf8("a"), Bytes.utf8("bc"), 1, 1, 1)));
+        assertThat(StateHash.of(new KeyValue(Bytes.utf8("ab"), Bytes.utf8("c"), 1, 1, 1, 0)))
+                .isNotEqualTo(StateHash.of(new KeyValue(Bytes.utf8("a"), Bytes.utf8("bc"), 1, 1, 1, 0)));
     }
 
     @Test

@@ -24,8 +24,9 @@ class DisasterRulesTest {
     private static final long CLUSTER = 42;
     private static final MemberLaunch LAUNCH = new MemberLaunch(false, "1", Map.of("http://a", "1", "http://b", "2", "http://c", "3"), "t",
             MemberLaunch.S3Access.NONE);
-    private static final List<Member> MEMBERS = List.of(new Member(1, "http://a", null, false, false),
-            new Member(2, "http://b", null, false, false), new Member(4, "http://d", null, false, false));
+    private static final List<Member> MEMBERS = List.of(new Member(1, "http://a", null, false, false, null, null, List.of()),
+            new Member(2, "http://b", null, false, false, null, null, List.of()),
+            new Member(4, "http://d", null, false, false, null, null, List.of()));
     private static final ArchiveFinding ARCHIVE = archive(CLUSTER, 7);
 
     private final Map<String, PeerState> states = new TreeMap<>();

@@ -105,7 +105,7 @@ class FiringAlertsTest {
             return new Evidence.Link(9, "http://peer9", connected, 1, 0, connected ? "" : "silent", "", 0, 1, -1, connectMillis,
                     PacketLoss.NONE, null,
                     null,
-                    null, 0);
+                    null, 0, Evidence.PathEvidence.UNKNOWN);
         }
 
         /// Fills 85 % of a limit.
@@ -199,12 +199,17 @@ class FiringAlertsTest {
                         site.cluster.settle();
                     }
                 }),
-                new AlertFault("RaftdTooLittleMemory", site -> site.cpu = new Evidence.Cpu(0, 0, 0, 4_000, 0, 0, 0, 90)),
+                new AlertFault("RaftdTooLittleMemory", site -> site.cpu = new Evidence.Cpu(0, 0, 0, 4_000, 0, 0, 0, 90, null)),
                 new AlertFault("RaftdSlowNetwork", site -> site.cluster.links = List.of(Site.link(true, 250))),
                 new AlertFault("RaftdCertificateExpires", FiringAlertsTest::useCertificateFor29Days),
                 // ArchiverTest shows that an outage of the target leads to this status
-                new AlertFault("RaftdBackupBehind", site -> report(site, new BackupStatus("/b", true, 7, 3, 2, 61_000, null))),
-                new AlertFault("RaftdBackupFails", site -> report(site, new BackupStatus("/b", true, 7, 3, 0, 0, "cannot delete"))),
+                new AlertFault("RaftdBackupBehind",
+                        site -> report(site,
+                                new BackupStatus("/b", true, 7, 3, 2, 61_000, null, false, false, null, null, List.of(), null, false))),
+                new AlertFault("RaftdBackupFails",
+                        site -> report(site,
+                                new BackupStatus("/b", true, 7, 3, 0, 0, "cannot delete", false, false, null, null, List.of(), null,
+                                        false))),
                 new AlertFault("RaftdRolledBack",
                         site -> Gauge.builder().name("raftd_backup_lost_revisions").register(site.registry).set(50)),
                 new AlertFault("RaftdCopyStopped", site -> follow(site, FollowStatus.STOPPED, 0, "the source was restored")),
@@ -220,11 +225,11 @@ class FiringAlertsTest {
                 new AlertFault("RaftdRequestsRefused", site -> load(site, new Load.Calls(9, 9, 900, 9, 0), 0, ErrorCode.PERMISSION_DENIED)),
                 new AlertFault("RaftdWatchLeak", site -> clients(site, accounts -> {
                     Collections.nCopies(20_000, Bytes.utf8("k")).forEach(key -> accounts.watches().opened(CLIENT, key));
-                    accounts.add(CLIENT, null, new Load(new Load.Calls(20_000, 0, 0, 0, 0), 0, 0, 20_000, 0), null);
+                    accounts.add(CLIENT, null, new Load(new Load.Calls(20_000, 0, 0, 0, 0), 0, 0, 20_000, 0, 0), null);
                 }, 0, null)),
                 new AlertFault("RaftdConnectionsShort", FiringAlertsTest::useMostConnections),
                 new AlertFault("RaftdLeaseLeak", site -> clients(site,
-                        accounts -> accounts.add(CLIENT, null, new Load(new Load.Calls(20_000, 20_000, 0, 0, 0), 0, 0, 0, 20_000), null),
+                        accounts -> accounts.add(CLIENT, null, new Load(new Load.Calls(20_000, 20_000, 0, 0, 0), 0, 0, 0, 20_000, 0), null),
                         20_000, null)),
                 new AlertFault("RaftdAlarm", site -> raise(site, new MemberCondition.FoundedTwice(2, "/data"))),
                 new AlertFault("RaftdAlarmWarning", site -> raise(site, new MemberCondition.TermJump(9, "MsgVote", 1L << 50, 2))));
@@ -232,7 +237,8 @@ class FiringAlertsTest {
 
     /// One client has sent these requests in a second.
     private static void load(Site site, Load.Calls calls, long readBytes, @Nullable ErrorCode error) {
-        clients(site, accounts -> accounts.add(CLIENT, Bytes.utf8("k"), new Load(calls, 0, readBytes, 0, calls.writes()), error), 0, null);
+        clients(site, accounts -> accounts.add(CLIENT, Bytes.utf8("k"), new Load(calls, 0, readBytes, 0, calls.writes(), 0), error), 0,
+                null);
     }
 
     private static void clients(Site site, Consumer<Accounts> requests, long leasesWithoutKeys, @Nullable SpaceTrend space) {
@@ -241,7 +247,7 @@ class FiringAlertsTest {
         requests.accept(accounts);
         nanos.set(1_000_000_000);
         ClientsResponse counts = accounts.report(Accounts.Window.RECENT);
-        site.inspector.sampleClients(new Workload(counts, counts, 0, leasesWithoutKeys, space), UnaryOperator.identity());
+        site.inspector.sampleClients(new Workload(counts, counts, 0, leasesWithoutKeys, space, null, null), UnaryOperator.identity());
     }
 
     private static void useMostConnections(Site site) {
@@ -275,7 +281,7 @@ class FiringAlertsTest {
 
     private static void follow(Site site, String state, long lagMillis, @Nullable String problem) {
         FollowStatus.SourceStatus source = new FollowStatus.SourceStatus(List.of("http://source"), "c2", null, 9, 0);
-        FollowMetrics.register(() -> new FollowStatus(state, source, true, 7, 2, lagMillis, problem, false, null, List.of()),
+        FollowMetrics.register(() -> new FollowStatus(state, source, true, 7, 2, lagMillis, problem, false, null, List.of(), null),
                 site.registry);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence.PacketLoss;
+import dev.raftd.api.Evidence.PathEvidence;
 import dev.raftd.api.IncidentsResponse.Incident;
 import dev.raftd.api.StatusResponse.LastCommit;
 import dev.raftd.api.TransferResponse;
@@ -38,7 +39,7 @@ class IncidentsTest {
         return new Link(peer, TestCluster.peerUrl(peer), connected, 2_000, 0, connected ? "" : "connection_refused", "", 0, 100, -1, 1,
                 PacketLoss.NONE,
                 null, null,
-                null, 0);
+                null, 0, PathEvidence.UNKNOWN);
     }
 
     private static void sampleTwice(TestCluster cluster, Inspector inspector) {

@@ -57,7 +57,7 @@ final class LeaderTimeoutTest {
         List<Long> ids = List.of(3L, 2L, 1L);
         ids.forEach(id -> cluster.replica(id).advanceElectionTicks());
         cluster.links = ids.stream().map(id -> new Evidence.Link(id, TestCluster.peerUrl(id), true, 0, 0, "", "", 0, 100, -1, 1,
-                Evidence.PacketLoss.NONE, null, null, null, 0)).toList();
+                Evidence.PacketLoss.NONE, null, null, null, 0, Evidence.PathEvidence.UNKNOWN)).toList();
         ids.forEach(cluster.replica(2)::streamOpened);
         cluster.replica(1).streamOpened(2);
         cluster.settle();

@@ -70,7 +70,7 @@ class MembershipTest {
     void aLearnerCatchesUpAndIsPromoted() {
         cluster.put(1, "a", "1");
         MembersResponse added = ok(add(cluster.leader(), 4, true));
-        assertThat(added.members()).contains(new Member(4, peerUrl(4), null, true, false));
+        assertThat(added.members()).contains(new Member(4, peerUrl(4), null, true, false, null, null, List.of()));
         cluster.join(4);
         cluster.until("member 4 caught up", () -> cluster.store(4).usage().keys() == 1);
         assertThat(cluster.get(4, "a")).isEqualTo("1");

@@ -72,7 +72,7 @@ final class ScrapedMember implements AutoCloseable {
             cluster.settle();
             Evidence.WaitingRequests waiting = replica.waiting();
             // time passes only for a request that needs it
-            if (waits && waiting.writes() + waiting.reads() > 0) {
+            if (waits && waiting.writes() + waiting.pendingReads().reads() > 0) {
                 cluster.tick(1);
             }
             LockSupport.parkNanos(100_000);

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Reads a checked-in archive of format 1, so that a change of the code cannot make existing backups unreadable. The archive's `README.txt`
 /// lists its changes.
 final class ArchiveFormatTest {
-    private static final KeyValue SMALL = new KeyValue(Bytes.utf8("config/db"), Bytes.utf8("primary"), 2, 2, 1);
-    private static final KeyValue LARGE = new KeyValue(Bytes.utf8("config/large"), Bytes.utf8("x".repeat(1_000)), 3, 3, 1);
+    private static final KeyValue SMALL = new KeyValue(Bytes.utf8("config/db"), Bytes.utf8("primary"), 2, 2, 1, 0);
+    private static final KeyValue LARGE = new KeyValue(Bytes.utf8("config/large"), Bytes.utf8("x".repeat(1_000)), 3, 3, 1, 0);
     /// Between the revisions 4 and 5.
     private static final long BEFORE_DELETION_MILLIS = 1_798_437_655_000L;
 

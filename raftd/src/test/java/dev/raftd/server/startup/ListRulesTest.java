@@ -19,7 +19,10 @@ final class ListRulesTest {
     /// @param members their URLs, followed by `*` for the leader and by `?` for a learner
     private static MembersResponse cluster(long id, String... members) {
         return new MembersResponse(Identity.hex(id), 9,
-                Stream.of(members).map(m -> new Member(m.charAt(0), m.substring(0, 1), null, m.endsWith("?"), m.endsWith("*"))).toList());
+                Stream.of(members)
+                        .map(m -> new Member(m.charAt(0), m.substring(0, 1), null, m.endsWith("?"), m.endsWith("*"), null, null, List.of()))
+                        .toList(),
+                null);
     }
 
     @Test
@@ -50,7 +53,9 @@ final class ListRulesTest {
     void aRecoveredMemberYieldsToANewClusterButNotToItsFormerOne() {
         assertThat(rules(Map.of("a", cluster(8, "a*", "b", "c"))).objectionToServingAlone("b")).contains("a runs another cluster");
         MembersResponse former = new MembersResponse(Identity.hex(8), 9,
-                List.of(new Member(1, "a", "client-a", false, true), new Member(2, "b", "client-b", false, false)));
+                List.of(new Member(1, "a", "client-a", false, true, null, null, List.of()),
+                        new Member(2, "b", "client-b", false, false, null, null, List.of())),
+                null);
         assertThat(rules(Map.of("a", former)).objectionToServingAlone("b")).isNull();
         assertThat(rules(Map.of("a", cluster(8, "a*", "c"))).objectionToServingAlone("b")).isNull();
     }

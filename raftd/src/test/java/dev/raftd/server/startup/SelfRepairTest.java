@@ -68,8 +68,9 @@ class SelfRepairTest {
 
     private static PeerState ledByOne(long clusterId) {
         return new PeerState(Phase.RUNNING, clusterId,
-                List.of(new Member(1, ONE, null, false, true), new Member(2, TWO, null, false, false),
-                        new Member(3, THREE, null, false, false)),
+                List.of(new Member(1, ONE, null, false, true, null, null, List.of()),
+                        new Member(2, TWO, null, false, false, null, null, List.of()),
+                        new Member(3, THREE, null, false, false, null, null, List.of())),
                 null, 0);
     }
 
@@ -266,7 +267,8 @@ class SelfRepairTest {
         assertThat(round(Map.of(ONE, ledByOne(CLUSTER)))).isEqualTo(new Admit(2, CLUSTER, Kind.CONTINUE));
 
         Map<String, PeerState> without = Map.of(ONE,
-                new PeerState(Phase.RUNNING, CLUSTER, List.of(new Member(1, ONE, null, false, true)), null, 0, true));
+                new PeerState(Phase.RUNNING, CLUSTER, List.of(new Member(1, ONE, null, false, true, null, null, List.of())), null, 0,
+                        true));
         Replace ask = (Replace) round(without);
         assertThat(disk.contents()).containsKey("identity");
         assertThat(answered(ask, new RepairAnswer(Verdict.REMOVED, 2, ""))).isInstanceOf(Wait.class);

@@ -65,7 +65,7 @@ class SuccessorRulesTest {
 
     @Test
     void aLeftoverMemberDoesNotKeepItFromANewClusterThatHasALeader() throws Exception {
-        Member leader = new Member(2, "http://b:1", null, false, true);
+        Member leader = new Member(2, "http://b:1", null, false, true, null, null, List.of());
         assertThat(waits(Map.of("b", new PeerState(Phase.RUNNING, NEW_CLUSTER, List.of(leader), null, 0), "c", OLD))).isFalse();
     }
 

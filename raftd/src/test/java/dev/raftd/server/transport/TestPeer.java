@@ -205,8 +205,9 @@ public final class TestPeer implements AutoCloseable, Transport.MessageReceiver,
 
     @Override
     public @Nullable MembersResponse members() {
-        List<Member> members = urls.entrySet().stream().map(e -> new Member(e.getKey(), e.getValue(), null, false, false)).toList();
-        return new MembersResponse(CLUSTER, 7, members);
+        List<Member> members = urls.entrySet().stream()
+                .map(e -> new Member(e.getKey(), e.getValue(), null, false, false, null, null, List.of())).toList();
+        return new MembersResponse(CLUSTER, 7, members, null);
     }
 
     @Override
