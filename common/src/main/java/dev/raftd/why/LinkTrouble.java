@@ -24,6 +24,7 @@ final class LinkTrouble {
     private static final int BREAKS_MIN = 3;
     /// How the members of two clusters with one id reject each other.
     private static final Set<String> DISPUTES = Set.of("data_missing", "data_rolled_back", "receiver_lost_data", "member_removed");
+    private static final String UPGRADE_ALL = "stop all members, and start the new release on each";
 
     private final ClusterState state;
     private final PathTrouble paths;
@@ -196,10 +197,11 @@ final class LinkTrouble {
                 Cause.of(CauseCode.LOST_DATA, observer.id(), name + " reports that " + MemberIds.member(observer.id()) + " has lost data",
                         line);
             case "receiver_lost_data" -> Cause.of(CauseCode.LOST_DATA, link.peer(), name + " has lost data", line);
+            case "unsupported_release" -> new Cause(CauseCode.HANDSHAKE_REFUSED, link.peer(),
+                    name + " runs a release before 0.6.0, which allows no rolling upgrade", UPGRADE_ALL, List.of(line), 0);
             case "malformed", "wrong_version" -> new Cause(CauseCode.HANDSHAKE_REFUSED, link.peer(),
                     name + " rejects the connection: " + link.cause() + "; it seems to run an incompatible release",
-                    "compare the members' releases; 77fb2349 works with no later one, so stop all members, upgrade them, and start them again",
-                    List.of(line), 0);
+                    "compare the members' releases; if one is before 0.6.0, " + UPGRADE_ALL, List.of(line), 0);
             case "wrong_receiver", "own_id", "unknown_member" ->
                 Cause.of(CauseCode.HANDSHAKE_REFUSED, link.peer(), name + " rejects the connection: " + link.cause(), line);
             default -> !link.cause().startsWith("http_4")

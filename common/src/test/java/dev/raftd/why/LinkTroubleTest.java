@@ -9,6 +9,8 @@ import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.Why.WhyQuestion;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Members that do not hear from each other, for reasons that are easy to confuse.
 class LinkTroubleTest extends ThreeMembers {
@@ -215,6 +217,14 @@ class LinkTroubleTest extends ThreeMembers {
     void aHandshakeThatAFollowerRejectsIsNotAClosedPort() {
         two.link(3, "wrong_version", "it answered 409");
         assertThat(newest().first().code()).isEqualTo(CauseCode.HANDSHAKE_REFUSED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"unsupported_release", "wrong_version", "malformed"})
+    void anUnsupportedReleaseNeedsAStopOfAllMembers(String cause) {
+        one.link(3, cause, "").match(3, 100).lastHeard(3, 9_000);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.HANDSHAKE_REFUSED);
+        assertThat(newest().first().next()).endsWith("stop all members, and start the new release on each");
     }
 
     @Test

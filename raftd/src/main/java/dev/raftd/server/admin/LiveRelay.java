@@ -22,8 +22,7 @@ final class LiveRelay {
     private static final ObjectWriter FRAME_WRITER = JsonBodies.writer(LiveFrame.class);
     private static final ObjectWriter LOST_WRITER = JsonBodies.writer(Lost.class);
 
-    /// @param answered true if the member responded without frames, as one of an earlier release does
-    record Lost(long member, boolean answered) {}
+    record Lost(long member) {}
 
     private static final class Peer {
         long lastSeq;
@@ -62,7 +61,7 @@ final class LiveRelay {
         if (recent == null || recent.member() != id) {
             peer.lastSeq = 0;
             peer.waitPeriods = RETRY_PERIODS;
-            stream.offer(LiveFeed.event("lost", JsonBodies.bytes(LOST_WRITER, new Lost(id, answer.failure() == null))));
+            stream.offer(LiveFeed.event("lost", JsonBodies.bytes(LOST_WRITER, new Lost(id))));
             return;
         }
         peer.waitPeriods = 0;

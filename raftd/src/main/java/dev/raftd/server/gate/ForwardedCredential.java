@@ -20,7 +20,7 @@ final class ForwardedCredential {
         };
     }
 
-    /// @param header null if the sender's release has no users
+    /// @param header null if the request has none
     static Credential decode(@Nullable String header) {
         if (header == null || header.equals(ABSENT)) {
             return Credential.ABSENT;

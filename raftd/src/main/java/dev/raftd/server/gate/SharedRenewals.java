@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends the lease renewals of a follower's clients to the leader in batches, as [PeerCalls]. Thread-safe.
 ///
-/// A batch reports only successes. After a refusal, a lost message, a change of the leader or a leader of an earlier release, the renewal
-/// is [#UNANSWERED], and its protocol passes it to the [Forwarder], which has the errors and the retries. A renewal is safe to repeat.
+/// A batch reports only successes. After a refusal, a lost message or a change of the leader, the renewal is [#UNANSWERED], and its
+/// protocol passes it to the [Forwarder], which has the errors and the retries. A renewal is safe to repeat.
 @NullMarked
 public final class SharedRenewals {
     /// In the place of a lease's time to live.

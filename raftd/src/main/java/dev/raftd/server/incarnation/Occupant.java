@@ -2,13 +2,13 @@ package dev.raftd.server.incarnation;
 
 /// Who answers at a peer URL.
 ///
-/// @param startId that of its [Incarnation]; 0 if its release does not tell
+/// @param startId that of its [Incarnation]
 public record Occupant(Presence presence, String clusterId, long id, long startId, Standing standing) {
     public enum Presence {
         MEMBER,
         /// The port is closed, or belongs to another program.
         NO_MEMBER,
-        /// The address is unreachable, or its process is paused.
+        /// The address is unreachable, or its process is paused or does not identify itself.
         SILENT
     }
 

@@ -53,9 +53,7 @@ public record SenderRules(String clusterId, long id, Incarnation sender, @Nullab
     public Verdict verdict(Map<String, Occupant> occupants) {
         Occupant stored = requireNonNull(occupants.get(urls.stored));
         Occupant current = requireNonNull(occupants.get(urls.current));
-        Occupant announced = occupants.getOrDefault(urls.announced, stored);
-        // the process of an earlier release tells no start id, but cannot be a sender that does
-        Predicate<Occupant> isOther = at -> at.is(clusterId, id) && !isSender(at) && (at.startId() != 0 || isSender(announced));
+        Predicate<Occupant> isOther = at -> at.is(clusterId, id) && !isSender(at);
         if (!sender.equals(known) && (isOther.test(stored) || isOther.test(current))) {
             return Verdict.DUPLICATE;
         }
@@ -63,7 +61,7 @@ public record SenderRules(String clusterId, long id, Incarnation sender, @Nullab
             return Verdict.AT_STORED_URL;
         }
         if (isElsewhere()) {
-            return elsewhere(announced, current);
+            return elsewhere(occupants.getOrDefault(urls.announced, stored), current);
         }
         return isSuccessor() && isKnownOpen && current.isSilent() ? Verdict.UNDECIDED : Verdict.AT_STORED_URL;
     }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// @param known     the latest incarnation of the starting member that it has seen, null for none
 /// @param acknowledgedIndex the last committed entry that the starting member has acknowledged to it; 0 unless it leads
 /// @param isRemoved whether it has applied the starting member's removal
-/// @param site      null if its release does not report it
-/// @param tokenHash identifies the token in its settings; 0 unless it runs, and its release reports that
+/// @param site      null if it is not known yet
+/// @param tokenHash identifies the token in its settings; 0 unless it runs
 public record PeerState(Phase phase, long clusterId, List<Member> members, @Nullable Incarnation known, long acknowledgedIndex,
         boolean isRemoved, @Nullable MemberSite site, long tokenHash) {
     public enum Phase {

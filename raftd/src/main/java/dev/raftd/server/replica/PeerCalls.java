@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 /// Small calls between members, which travel with the Raft messages but never reach the core. Thread-safe; never blocks.
 ///
 /// A call is a MsgReadIndex, and its response a MsgReadIndexResp. Their entry identifies the call, and their `context`, which Raft leaves
-/// empty in these types, is the payload. So a release without such calls takes one for a read, and responds without a payload.
+/// empty in these types, is the payload.
 @NullMarked
 public final class PeerCalls {
     /// The incarnation and a sequence number. The id of a read is longer; see [PendingReads].

@@ -10,7 +10,6 @@ import dev.raftd.server.settings.DerivedIds;
 import dev.raftd.server.storage.Identity;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /// The stage of [StartPlan#of] for an empty founder at whose peer URL another cluster has had a member. With that cluster's token, it has
@@ -30,10 +29,10 @@ record SuccessorRules(StartSettings settings, StartPlan.AskSuccessors asked, Map
                     + MemberIds.member(asked.formerId()) + " has run at this peer URL", asked.formerId(), settings.dir());
         }
         // the default proves nothing, because a running member with a numeric id no longer needs its token
-        Set<Long> unknown = Set.of(0L, DerivedIds.token(ClusterConfig.TOKEN_WITH_IDS));
-        boolean hasOtherToken = asked.hasOtherToken() || !urls(isOld.and(peer -> !unknown.contains(peer.tokenHash()))).isEmpty();
+        long defaultToken = DerivedIds.token(ClusterConfig.TOKEN_WITH_IDS);
+        boolean hasOtherToken = asked.hasOtherToken() || !urls(isOld.and(peer -> peer.tokenHash() != defaultToken)).isEmpty();
         int size = cluster.peers().size();
-        // release 0.5.0 does not report its token, so a majority may have lost its data while a silent member has it
+        // if the token may be the same, a majority may have lost its data while a silent member has it
         int needed = hasOtherToken ? MajorityConfig.quorum(size) : size;
         List<String> old = urls(isOld);
         int successors = 1 + urls(peer -> peer.clusterId() == clusterId).size();

@@ -64,7 +64,7 @@ public interface ClusterView {
 
     /// Where this member's log ended when its process started.
     default long lastIndexAtStart() {
-        return Handshake.UNKNOWN_INDEX;
+        return 0;
     }
 
     /// See [LossClaims#acknowledgedBefore]. Blocks.

@@ -72,8 +72,8 @@ final class EchoProbe {
     }
 
     /// Called when the peer has accepted a stream.
-    void peerServesEchoes(boolean serves) {
-        isServed = serves;
+    void streamAccepted() {
+        isServed = true;
     }
 
     void close() {
@@ -108,7 +108,7 @@ final class EchoProbe {
                 checkLargePackets();
             }
         } catch (RejectedException e) {
-            // the peer may run an earlier release now; its next stream tells
+            // the peer logs each rejection, so wait until it accepts another stream
             isServed = false;
             forget();
         } catch (IOException e) {

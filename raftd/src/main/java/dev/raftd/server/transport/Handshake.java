@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -24,14 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// @param sequence sequence number of this request within the sender's incarnation
 /// @param known    the receiver's incarnation as known to the sender, null if none
 /// @param level    the highest [FormatLevel] that the sender supports
-/// @param url      the sender's peer URL; empty if it does not know it, or runs release 0.4.0 or an earlier one
-/// @param lastIndexAtStart where the sender's log ended when its process started; [#UNKNOWN_INDEX] from release 0.5.0 and earlier ones
+/// @param url      the sender's peer URL; empty if it does not know it
+/// @param lastIndexAtStart where the sender's log ended when its process started
 record Handshake(int version, String clusterId, long from, long to, IncarnationHistory history, long sequence,
         @Nullable Incarnation known, int level, String url, long lastIndexAtStart) {
     static final int VERSION = 1;
-    static final long UNKNOWN_INDEX = Long.MAX_VALUE;
-    /// Stands for the protocol of release 77fb2349. That release also sends version 1, but names its headers differently.
-    private static final int LEGACY_VERSION = 0;
     private static final String VERSION_HEADER = "Raftd-Protocol";
     private static final String CLUSTER_HEADER = "Raftd-Cluster";
     private static final String FROM_HEADER = "Raftd-From";
@@ -43,14 +41,8 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
     private static final String LEVEL_HEADER = "Raftd-Format-Level";
     private static final String URL_HEADER = "Raftd-Peer-Url";
     private static final String LAST_INDEX_HEADER = "Raftd-Last-Index";
-    private static final String LEGACY_INCARNATION_HEADER = "Raftd-Life";
     private static final Pattern START_IDS = Pattern.compile("[0-9a-f]{16}(,[0-9a-f]{16})*");
     private static final Pattern INCARNATION = Pattern.compile("([0-9a-f]{16})/(\\d{1,18})/([0-9a-f]{16})");
-
-    /// A handshake at the level of release cf918151, which sends no level.
-    Handshake(int version, String clusterId, long from, long to, IncarnationHistory history, long sequence, @Nullable Incarnation known) {
-        this(version, clusterId, from, to, history, sequence, known, FormatLevel.BASE, "", UNKNOWN_INDEX);
-    }
 
     Headers headers() {
         Headers.Builder headers = new Headers.Builder().add(VERSION_HEADER, Integer.toString(version))
@@ -59,6 +51,7 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
                 .add(TO_HEADER, Long.toUnsignedString(to))
                 .add(INCARNATION_HEADER, formatIncarnation(history.current()))
                 .add(LEVEL_HEADER, Integer.toString(level))
+                .add(LAST_INDEX_HEADER, Long.toString(lastIndexAtStart))
                 .add(NUMBER_HEADER, Long.toUnsignedString(sequence));
         if (!history.previous().isEmpty()) {
             headers.add(PREVIOUS_HEADER,
@@ -67,9 +60,6 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
         }
         if (known != null) {
             headers.add(KNOWN_HEADER, formatIncarnation(known));
-        }
-        if (lastIndexAtStart != UNKNOWN_INDEX) {
-            headers.add(LAST_INDEX_HEADER, Long.toString(lastIndexAtStart));
         }
         if (!url.isEmpty()) {
             // the path of a Unix domain socket may have any characters
@@ -81,18 +71,42 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
     /// Returns null if a header is missing, repeated or invalid.
     static @Nullable Handshake of(HttpHeaders headers) {
         try {
-            boolean isLegacy = headers.contains(LEGACY_INCARNATION_HEADER);
-            int version = isLegacy ? LEGACY_VERSION : Integer.parseInt(singleValue(headers, VERSION_HEADER));
-            Incarnation current = incarnation(headers, isLegacy ? LEGACY_INCARNATION_HEADER : INCARNATION_HEADER);
+            int version = Integer.parseInt(singleValue(headers, VERSION_HEADER));
+            Incarnation current = incarnation(headers, INCARNATION_HEADER);
             Incarnation known = headers.contains(KNOWN_HEADER) ? incarnation(headers, KNOWN_HEADER) : null;
             int level = headers.contains(LEVEL_HEADER) ? Integer.parseInt(singleValue(headers, LEVEL_HEADER)) : FormatLevel.BASE;
-            String url = headers.contains(URL_HEADER) ? URLDecoder.decode(singleValue(headers, URL_HEADER), StandardCharsets.UTF_8) : "";
-            long lastIndex = headers.contains(LAST_INDEX_HEADER) ? number(headers, LAST_INDEX_HEADER) : UNKNOWN_INDEX;
+            long lastIndex = number(headers, LAST_INDEX_HEADER);
             return new Handshake(version, singleValue(headers, CLUSTER_HEADER), number(headers, FROM_HEADER), number(headers, TO_HEADER),
-                    new IncarnationHistory(current, previousIds(headers)), number(headers, NUMBER_HEADER), known, level, url, lastIndex);
+                    new IncarnationHistory(current, previousIds(headers)), number(headers, NUMBER_HEADER), known, level, url(headers),
+                    lastIndex);
         } catch (IllegalArgumentException e) {
             return null;
         }
+    }
+
+    /// The sender of a handshake from before 0.6.0, which has this protocol version but no last index; null for other headers.
+    static @Nullable CallingMember unsupportedSender(HttpHeaders headers) {
+        try {
+            if (headers.contains(LAST_INDEX_HEADER) || number(headers, VERSION_HEADER) != VERSION) {
+                return null;
+            }
+            return caller(singleValue(headers, CLUSTER_HEADER), number(headers, FROM_HEADER), url(headers), number(headers, TO_HEADER),
+                    headers.contains(KNOWN_HEADER));
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    CallingMember sender() {
+        return caller(clusterId, from, url, to, known != null);
+    }
+
+    private static CallingMember caller(String clusterId, long from, String url, long to, boolean hasMet) {
+        return new CallingMember(clusterId, from, Objects.toString(PeerUrl.parse(url), ""), to, hasMet);
+    }
+
+    private static String url(HttpHeaders headers) {
+        return headers.contains(URL_HEADER) ? URLDecoder.decode(singleValue(headers, URL_HEADER), StandardCharsets.UTF_8) : "";
     }
 
     private static long number(HttpHeaders headers, String name) {
@@ -145,10 +159,6 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
     HandshakeRefusal refusal(TransportConfig self, PeerUrls peers, ClusterView view, KnownPeers knownPeers) {
         String sender = MemberIds.member(from);
         String receiver = "this is " + MemberIds.member(self.id());
-        if (version == LEGACY_VERSION) {
-            return new HandshakeRefusal(PeerRejection.WRONG_VERSION, sender
-                    + " runs release 77fb2349, which cannot work with later releases; stop all members, upgrade them, and start them again");
-        }
         if (version != VERSION) {
             return new HandshakeRefusal(PeerRejection.WRONG_VERSION,
                     sender + " uses version " + version + " of the peer protocol, but this member uses version " + VERSION);

@@ -66,8 +66,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
         server = new PeerServer(
                 new PeerServerContext(config, () -> peers, new LocalReplica(receiver, snapshots, view), metrics,
                         new PeerStreams(streams, snapshotStreams, partials),
-                        new SenderChecks(admission, notices, this::accepted, this::heard, peer -> links.get(peer),
-                                new UnknownPeerLookup(config, dialer, this::addGuest))));
+                        new SenderChecks(admission, notices, this::accepted, this::heard, peer -> links.get(peer))));
     }
 
     /// Listens for peers on an address; see [SecurablePort#bind]. Messages can be sent before that.

@@ -69,6 +69,6 @@ public final class OccupantProbe {
         return process.matches()
                 ? new Occupant(Presence.MEMBER, members.clusterId(), id, Long.parseUnsignedLong(process.group(1), 16),
                         Standing.valueOf(process.group(2)))
-                : new Occupant(Presence.MEMBER, members.clusterId(), id, 0, Standing.AT_STORED_URL);
+                : Occupant.none(Presence.SILENT);
     }
 }

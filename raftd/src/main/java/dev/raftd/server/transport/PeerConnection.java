@@ -17,7 +17,6 @@ import dev.raftd.server.statecheck.HashRequest;
 import dev.raftd.server.statecheck.HashResponse;
 import dev.raftd.server.transport.ActiveStreams.PeerStream;
 import dev.raftd.server.transport.BadFrameException.FrameFault;
-import dev.raftd.server.transport.Handshake.HandshakeRefusal;
 import dev.raftd.server.transport.PartialSnapshots.Partial;
 import dev.raftd.server.transport.PeerServer.PeerServerContext;
 import io.netty.buffer.ByteBuf;
@@ -289,6 +288,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void open(ChannelHandlerContext ctx, HttpRequest request, ActiveStreams activeStreams, PeerConnectionState next) {
+        CallingMember unsupported = Handshake.unsupportedSender(request.headers());
+        if (unsupported != null) {
+            refuseRelease(ctx, unsupported);
+            return;
+        }
         Handshake h = Handshake.of(request.headers());
         SnapshotOffset offset = next == PeerConnectionState.SNAPSHOT ? SnapshotOffset.of(request.headers()) : SnapshotOffset.NONE;
         if (h == null || offset == null || !HttpUtil.isTransferEncodingChunked(request) || !HttpUtil.is100ContinueExpected(request)) {
@@ -299,14 +303,24 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         }
         String host = request.headers().get(HttpHeaderNames.HOST, "");
         runBlocking(ctx, () -> Optional.ofNullable(server.senders().admission().admit(h, server.peers().get(), host)),
-                refusal -> refusal.ifPresentOrElse(reason -> refuse(ctx, h, reason), () -> accept(ctx, h, activeStreams, offset)), _ -> {});
+                refusal -> refusal.ifPresentOrElse(reason -> refuse(ctx, reason.code(), reason.detail()),
+                        () -> accept(ctx, h, activeStreams, offset)),
+                _ -> {});
     }
 
-    private void refuse(ChannelHandlerContext ctx, Handshake h, HandshakeRefusal refusal) {
-        if (refusal.code() == PeerRejection.UNKNOWN_MEMBER) {
-            server.senders().lookup().unknown(h.from(), server.peers().get().configured());
+    /// Such a peer accepts this member's handshake, so the link to it must stop by itself. Any client can send this request, so it does
+    /// not affect a peer whose stream is open.
+    private void refuseRelease(ChannelHandlerContext ctx, CallingMember sender) {
+        if (!sender.clusterId().equals(server.config().clusterId())) {
+            refuse(ctx, PeerRejection.WRONG_CLUSTER,
+                    "the sender is " + MemberIds.member(sender.id()) + " of cluster " + sender.clusterId());
+            return;
         }
-        refuse(ctx, refusal.code(), refusal.detail());
+        PeerLink link = server.senders().links().apply(sender.id());
+        if (link != null && !server.streams().messages().isOpen(sender.id())) {
+            link.peerIsUnsupported();
+        }
+        refuse(ctx, PeerRejection.WRONG_VERSION, PeerRejection.unsupportedRelease(sender.id()));
     }
 
     /// Runs blocking disk I/O outside the event loop.

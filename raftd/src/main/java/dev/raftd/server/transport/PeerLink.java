@@ -37,6 +37,8 @@ final class PeerLink {
     private static final int BREAKS_WINDOW_SECONDS = 60;
     /// Several heartbeat intervals, with the default options.
     private static final long UNANSWERED_MILLIS_MIN = 300;
+    /// A running peer repeats a rejected handshake every second.
+    private static final long UNSUPPORTED_MILLIS = 5_000;
 
     private final PeerLinkContext context;
     private final SendQueue queue;
@@ -55,6 +57,8 @@ final class PeerLink {
     private volatile @Nullable PeerExchange exchange;
     /// When a message from the peer last arrived, by System.nanoTime.
     private volatile long heardNanos = System.nanoTime();
+    /// When the peer's release was last rejected; null if the peer has connected since.
+    private volatile @Nullable Long unsupportedNanos;
     /// Confined to the link's thread.
     private boolean wasConnected;
     private boolean reportedUnreachable;
@@ -186,11 +190,24 @@ final class PeerLink {
 
     /// The peer has connected to this member, so it is running and the next attempt need not wait for the backoff.
     void peerConnected() {
+        unsupportedNanos = null;
         arrivals.restart();
         descriptors = null;
         if (wakeUps.availablePermits() == 0) {
             wakeUps.release();
         }
+    }
+
+    /// The peer's handshake has shown an unsupported release. The link stays down while such handshakes arrive, so that the peer does not
+    /// follow this member.
+    void peerIsUnsupported() {
+        unsupportedNanos = System.nanoTime();
+        closeExchange();
+    }
+
+    private boolean isPeerUnsupported() {
+        Long nanos = unsupportedNanos;
+        return nanos != null && millisSince(nanos) < UNSUPPORTED_MILLIS;
     }
 
     void close() {
@@ -199,6 +216,10 @@ final class PeerLink {
         timer.close();
         echoes.close();
         snapshots.close();
+        closeExchange();
+    }
+
+    private void closeExchange() {
         PeerExchange current = exchange;
         if (current != null) {
             current.close();
@@ -270,7 +291,10 @@ final class PeerLink {
     /// Opens a connection and uses it until it ends. An unexpected error ends only the connection, not the link.
     private DisconnectReason attempt() {
         try {
-            return stream();
+            DisconnectReason reason = stream();
+            return isPeerUnsupported()
+                    ? new DisconnectReason("unsupported_release", PeerRejection.unsupportedRelease(context.peer()))
+                    : reason;
         } catch (RuntimeException | Error e) {
             Uncaught.haltIfBroken(e);
             LOG.error("the connection to peer {} failed", context.name(), e);
@@ -282,7 +306,7 @@ final class PeerLink {
     private DisconnectReason stream() {
         try (PeerExchange current = context.dial()) {
             exchange = current;
-            if (isClosed()) {
+            if (isClosed() || isPeerUnsupported()) {
                 return new DisconnectReason("closed", "closed");
             }
             PeerExchange.Response response = current.openStream(PeerPaths.STREAM, context.handshake(),
@@ -290,7 +314,7 @@ final class PeerLink {
             if (!response.isContinue()) {
                 return new DisconnectReason(PeerLinkContext.cause(response), context.refusal(response));
             }
-            echoes.peerServesEchoes(!response.header(PeerPaths.SERVES_ECHO).isEmpty());
+            echoes.streamAccepted();
             try (StreamWriter opened = new StreamWriter(current.socket(), queue, context, () -> heardNanos)) {
                 markConnected();
                 writer = opened;

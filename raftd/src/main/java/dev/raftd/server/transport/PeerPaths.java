@@ -20,7 +20,7 @@ final class PeerPaths {
 
     /// Receives the requests of an [EchoProbe].
     static final String ECHO = "/raft/v1/echo";
-    /// In the response that accepts a stream: this member serves [#ECHO]. Earlier releases do not, and would log each request.
+    /// In the response that accepts a stream: this member serves [#ECHO]. Without it, a member of 0.6.0 sends no echo requests.
     static final String SERVES_ECHO = "Raftd-Echo";
 
     /// `GET ?member=ID` returns the state of the responding member, and `POST` asks the leader for an id; see [RepairClient].

@@ -1,5 +1,6 @@
 package dev.raftd.server.transport;
 
+import dev.raftd.MemberIds;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Problem;
 import dev.raftd.server.replica.LossClaims.Claim;
@@ -10,7 +11,7 @@ import java.util.stream.Stream;
 enum PeerRejection {
     /// The request is not valid HTTP, or a handshake header is missing or invalid.
     MALFORMED(400, "send a valid request"),
-    /// The sender uses another protocol version.
+    /// The sender uses another protocol version, or runs an unsupported release.
     WRONG_VERSION(400, "run the same version on all members"),
     /// The sender belongs to another cluster.
     WRONG_CLUSTER(409, "check the peer URLs: this one belongs to another cluster"),
@@ -66,13 +67,14 @@ enum PeerRejection {
         return name().toLowerCase(Locale.ROOT);
     }
 
+    /// Describes a peer that runs an unsupported release. The text includes the next step, because it is logged.
+    static String unsupportedRelease(long peer) {
+        return MemberIds.member(peer) + " runs a release before 0.6.0, which allows no rolling upgrade; "
+                + "stop all members, and start the new release on each";
+    }
+
     /// The next step for the sender, preceded by a semicolon; empty for an unknown code.
     static String advice(String code) {
-        // a member's own handshake is valid, so the peer expects other headers
-        if (MALFORMED.code().equals(code)) {
-            return "; the peer probably runs release 77fb2349, which cannot work with later releases: stop all members, upgrade them, and "
-                    + "start them again";
-        }
         return Stream.of(values()).filter(r -> r.code().equals(code)).findFirst().map(r -> "; " + r.next).orElse("");
     }
 

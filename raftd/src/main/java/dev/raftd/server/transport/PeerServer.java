@@ -43,9 +43,8 @@ final class PeerServer {
     /// @param accepted called when a peer has opened its stream of messages
     /// @param heard    called when data arrives from a peer
     /// @param links    returns the link that keeps the evidence about a peer; null if there is none
-    /// @param lookup   looks up unknown senders that do not tell their URL
     record SenderChecks(SenderAdmission admission, PeerNotices notices, LongConsumer accepted, LongConsumer heard,
-            LongFunction<@Nullable PeerLink> links, UnknownPeerLookup lookup) {}
+            LongFunction<@Nullable PeerLink> links) {}
 
     /// The reason for refusing clear text at an address that needs TLS.
     static final String NEEDS_TLS = "needs_tls";

@@ -1,6 +1,5 @@
 package dev.raftd.server.transport;
 
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
@@ -28,11 +27,5 @@ record PeerUrls(long self, Map<Long, String> urls, Set<Long> guests, Set<Long> d
     /// The URL at which the others reach this member; empty if it does not know that yet.
     String ownUrl() {
         return urls.getOrDefault(self, "");
-    }
-
-    Map<Long, String> configured() {
-        Map<Long, String> configured = new HashMap<>(urls);
-        configured.keySet().removeAll(guests);
-        return configured;
     }
 }

@@ -29,7 +29,7 @@ public record ProcessNotice(@Nullable Integer status, String code, String messag
     private static final Pattern CODE_PATTERN = Pattern.compile("[a-z_]{1,40}");
     private static final Pattern NUMBER = Pattern.compile("\\d{1,20}");
 
-    /// Every user can read a notice, but a printed command may contain the cluster token. Earlier releases send it, too.
+    /// Every user can read a notice, but a printed command may contain the cluster token. A member of 0.6.0 sends it, too.
     public ProcessNotice {
         int token = message.indexOf("cluster-token=");
         if (token >= 0) {

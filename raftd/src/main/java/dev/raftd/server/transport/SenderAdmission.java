@@ -91,7 +91,7 @@ record SenderAdmission(TransportConfig config, KnownPeers known, ClusterView vie
 
     /// A copy that was made while the member ran has a valid incarnation. If it were stored, the original would count as rolled back.
     private @Nullable HandshakeRefusal checkLog(Handshake h) {
-        long acknowledged = h.lastIndexAtStart() == Handshake.UNKNOWN_INDEX ? 0 : view.acknowledgedBefore(h.from(), h.incarnation());
+        long acknowledged = view.acknowledgedBefore(h.from(), h.incarnation());
         return acknowledged <= h.lastIndexAtStart()
                 ? null
                 : new HandshakeRefusal(PeerRejection.DATA_ROLLED_BACK,

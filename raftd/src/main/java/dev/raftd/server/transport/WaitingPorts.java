@@ -133,19 +133,24 @@ public final class WaitingPorts implements AutoCloseable {
         if (RepairClient.memberOf(request.uri()) != 0 && !BrowserCheck.isFromBrowser(request.headers())) {
             return response(200, "application/json", RepairClient.json(state));
         }
-        Handshake h = request.uri().equals(PeerPaths.STREAM) ? Handshake.of(request.headers()) : null;
-        if (h != null) {
+        CallingMember sender = request.uri().equals(PeerPaths.STREAM) ? senderOf(request) : null;
+        if (sender != null) {
             streamNanos = System.nanoTime();
-            PeerUrl url = PeerUrl.parse(h.url());
-            caller.complete(new CallingMember(h.clusterId(), h.from(), url == null ? "" : url.toString(), h.to(), h.known() != null));
+            caller.complete(sender);
         }
         // a peer keeps the reason in its evidence, for 'raftctl why'
-        Problem reason = h != null && !BrowserCheck.isFromBrowser(request.headers())
+        Problem reason = sender != null && !BrowserCheck.isFromBrowser(request.headers())
                 ? problem
                 : PeerRejection.UNAVAILABLE.problem("this member waits to found, join or repair");
         FullHttpResponse response = response(reason.status(), Problem.MEDIA_TYPE, RepairClient.json(reason));
         response.headers().set(PeerPaths.REFUSAL, reason.code());
         return response;
+    }
+
+    /// A member of an unsupported release also proves that a cluster exists.
+    private static @Nullable CallingMember senderOf(HttpRequest request) {
+        Handshake h = Handshake.of(request.headers());
+        return h != null ? h.sender() : Handshake.unsupportedSender(request.headers());
     }
 
     private FullHttpResponse toClient(HttpRequest request, ListenerRole role, Channel connection) {

@@ -26,7 +26,9 @@
 /// 5. A partially received snapshot is kept for a while, so that a sender of the same file can resume. A file is verified completely before
 ///    it is sent, and again before the member installs it.
 /// 6. A removed member receives 410 `member_removed`. A sender that the configuration lacks is answered at the URL in its handshake; see
-///    [PeerDirectory]. No answer from that URL stops the member. Without a URL, the sender is rejected until a known member lists it.
+///    [PeerDirectory]. No answer from that URL stops the member. Without a URL, the sender is rejected.
+/// 7. A handshake from before 0.6.0 is rejected with `wrong_version`, which stops neither member, and the link to its sender stays down.
+///    No command reaches that peer in the meantime, because a leader sends commands only to peers whose responses it receives.
 ///
 /// The transport does not interpret entries, makes no Raft decisions and never resends a message. It reports the start and end of each
 /// stream and the exit notices, and probes a port on request; the replica decides whether its leader is dead.
@@ -44,7 +46,7 @@
 ///   second, and `curl` can talk to it.
 /// - *Echo requests have connections of their own.* They measure the round trip through proxies, find paths that drop large packets, and
 ///   carry the number of open files, which a member without free descriptors could not send on a new connection. A member sends them only
-///   to a peer that announced them when it accepted the stream, so earlier releases never receive one.
+///   to a peer that has accepted its stream.
 /// - *New connections replace old unidentified ones.* A limit that rejected new connections would let idle ones keep a restarting member
 ///   out. So the port closes the oldest unidentified connection from the address that has the most of them.
 /// - *A partial snapshot is identified by its index, term, size and checksum.* Snapshot files are the same on all members, so a new leader

@@ -100,7 +100,7 @@ final class SharedRenewalsTest {
     }
 
     @Test
-    void aLeaderOfAnEarlierReleaseIsAskedAgainOnlyAfterAPause() {
+    void aLeaderThatRespondsWithoutResultsIsAskedAgainOnlyAfterAPause() {
         renew(1);
         Message request = wire.remove();
         followerCalls.received(Message.builder(MessageType.MSG_READ_INDEX_RESP).from(1).to(2).index(9).entries(request.entries()).build());

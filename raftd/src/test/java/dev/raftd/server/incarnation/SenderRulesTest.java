@@ -40,13 +40,6 @@ final class SenderRulesTest {
     }
 
     @Test
-    void anEarlierReleaseMayRestartButIsNotDisplaced() {
-        assertThat(verdict("", process(0, Standing.AT_STORED_URL), CLOSED)).isEqualTo(Verdict.AT_STORED_URL);
-        assertThat(verdict("new", process(0, Standing.AT_STORED_URL), CLOSED)).isEqualTo(Verdict.UNDECIDED);
-        assertThat(verdict("new", process(0, Standing.AT_STORED_URL), process(2, Standing.MOVED))).isEqualTo(Verdict.DUPLICATE);
-    }
-
-    @Test
     void aMoveFromASilentAddressNeedsTheLogOrAnOperator() {
         assertThat(verdict("new", CLOSED, process(2, Standing.UNCHECKED))).isEqualTo(Verdict.UNDECIDED);
         assertThat(verdict("new", CLOSED, process(2, Standing.MOVED))).isEqualTo(Verdict.AT_ANNOUNCED_URL);

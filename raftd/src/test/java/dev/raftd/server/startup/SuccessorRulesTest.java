@@ -25,8 +25,8 @@ class SuccessorRulesTest {
             Map.of(1L, new Address("a", 1), 2L, new Address("b", 1), 3L, new Address("c", 1)));
     private static final long NEW_CLUSTER = DerivedIds.cluster(LIST, "new");
     private static final PeerState SUCCESSOR = new PeerState(Phase.LOST, NEW_CLUSTER, List.of(), null, 0);
-    private static final PeerState OLD_WITHOUT_TOKEN = new PeerState(Phase.RUNNING, OLD_CLUSTER, List.of(), null, 0);
-    private static final PeerState OLD = OLD_WITHOUT_TOKEN.withTokenHash(DerivedIds.token("old"));
+    private static final PeerState OLD = new PeerState(Phase.RUNNING, OLD_CLUSTER, List.of(), null, 0)
+            .withTokenHash(DerivedIds.token("old"));
 
     private StartPlan.AskSuccessors question = new StartPlan.AskSuccessors(OLD_CLUSTER, 1, false);
 
@@ -57,7 +57,6 @@ class SuccessorRulesTest {
 
     @Test
     void allMembersMustBeReplacedIfTheOldTokenIsUnknown() throws Exception {
-        assertThat(waits(Map.of("b", SUCCESSOR, "c", OLD_WITHOUT_TOKEN))).isTrue();
         assertThat(waits(Map.of("b", SUCCESSOR, "c", OLD.withTokenHash(DerivedIds.token(ClusterConfig.TOKEN_WITH_IDS))))).isTrue();
         assertThat(waits(Map.of("b", SUCCESSOR))).isTrue();
         assertThat(waits(Map.of("b", SUCCESSOR, "c", SUCCESSOR))).isFalse();

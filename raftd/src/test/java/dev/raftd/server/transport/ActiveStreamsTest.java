@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.incarnation.IncarnationHistory;
+import dev.raftd.server.kv.FormatLevel;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,8 @@ class ActiveStreamsTest {
 
     private ActiveStreams.PeerStream open(long run, long number) {
         IncarnationHistory sender = new IncarnationHistory(new Incarnation(7, run, run), List.of());
-        return streams.open(new Handshake(Handshake.VERSION, TestPeer.CLUSTER, 1, 2, sender, number, null), () -> disconnects++);
+        return streams.open(new Handshake(Handshake.VERSION, TestPeer.CLUSTER, 1, 2, sender, number, null, FormatLevel.BASE, "", 0),
+                () -> disconnects++);
     }
 
     @Test

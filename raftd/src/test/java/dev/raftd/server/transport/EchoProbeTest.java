@@ -49,7 +49,7 @@ class EchoProbeTest {
 
     private EchoProbe probe(boolean isSecure) {
         EchoProbe probe = new EchoProbe(small, large, isSecure, () -> isUnanswered);
-        probe.peerServesEchoes(true);
+        probe.streamAccepted();
         return probe;
     }
 
@@ -102,12 +102,12 @@ class EchoProbeTest {
     }
 
     @Test
-    void aPeerOfAnEarlierReleaseGetsNoRequests() {
+    void aPeerGetsRequestsOnlyBetweenAcceptingAStreamAndRejectingOne() {
         rounds(new EchoProbe(small, large, false, () -> true), 3);
         assertThat(small.requests).isEmpty();
         small.rejects = true;
         rounds(probe(false), 3);
-        assertThat(small.requests).as("after a downgrade").hasSize(1);
+        assertThat(small.requests).hasSize(1);
     }
 
     @Test

@@ -270,27 +270,6 @@ class HttpTransportTest {
     }
 
     @Test
-    void anUnknownMemberIsAcceptedIfAKnownMemberConfirmsIt() throws Exception {
-        try (TestPeer outdated = new TestPeer(1); TestPeer known = new TestPeer(2); TestPeer added = new TestPeer(3)) {
-            Map<Long, String> all = Map.of(1L, outdated.url(), 2L, known.url(), 3L, added.url());
-            known.urls = all;
-            outdated.transport.members(Map.of(1L, outdated.url(), 2L, known.url()));
-            // like release 0.4.0, a member that lacks its own URL sends none
-            added.transport.members(Map.of(1L, outdated.url(), 2L, known.url()));
-            TestPeer.connect(added, outdated);
-            outdated.transport.send(emptyAppend(1, 3, 5));
-            assertThat(TestPeer.next(added.received)).isEqualTo(emptyAppend(1, 3, 5));
-            // the next member list does not contain it yet, and the one after that reports its removal
-            outdated.transport.members(Map.of(1L, outdated.url(), 2L, known.url()));
-            added.transport.send(emptyAppend(3, 1, 6));
-            assertThat(TestPeer.next(outdated.received)).isEqualTo(emptyAppend(3, 1, 6));
-            outdated.removed.add(3L);
-            outdated.transport.members(Map.of(1L, outdated.url(), 2L, known.url()));
-            assertThat(TestPeer.next(added.removalReporters)).isEqualTo(1);
-        }
-    }
-
-    @Test
     void threePeersConnectToEachOther() throws Exception {
         try (TestPeer a = new TestPeer(1); TestPeer b = new TestPeer(2); TestPeer c = new TestPeer(3)) {
             Map<Long, String> urls = new TreeMap<>(Map.of(1L, a.url(), 2L, b.url(), 3L, c.url()));

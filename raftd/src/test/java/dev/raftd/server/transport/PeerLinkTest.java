@@ -9,6 +9,7 @@ import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.incarnation.IncarnationHistory;
+import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.transport.TransportConfig.LinkLimits;
 import dev.raftd.server.transport.TransportConfig.TransportLimits;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -42,7 +43,8 @@ class PeerLinkTest {
 
     private Handshake handshake(long peer) {
         IncarnationHistory self = new IncarnationHistory(new Incarnation(1, 1, 1), List.of());
-        return new Handshake(Handshake.VERSION, TestPeer.CLUSTER, 1, peer, self, handshakes.incrementAndGet(), null);
+        return new Handshake(Handshake.VERSION, TestPeer.CLUSTER, 1, peer, self, handshakes.incrementAndGet(), null, FormatLevel.BASE, "",
+                0);
     }
 
     private PeerLink link(TestPeer from, String url, LongFunction<Handshake> handshake) {

@@ -1,5 +1,6 @@
 package dev.raftd.server.transport;
 
+import dev.raftd.server.kv.FormatLevel;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;
 import dev.raftd.server.incarnation.Incarnation;
@@ -243,7 +244,7 @@ class SnapshotTransferTest {
             a.file = new byte[1_000];
             SnapshotSender sender = new SnapshotSender(new PeerLinkContext(2, PeerUrl.get("http://127.0.0.1:1"), counting,
                     limits(100, 1_000_000),
-                    peer -> new Handshake(Handshake.VERSION, TestPeer.CLUSTER, 1, peer, self, 1, null), a, a, a,
+                    peer -> new Handshake(Handshake.VERSION, TestPeer.CLUSTER, 1, peer, self, 1, null, FormatLevel.BASE, "", 0), a, a, a,
                     new PeerMetrics(new PrometheusRegistry()), () -> true));
             sender.send(snapshot(1, 2, 44));
             assertThat(TestPeer.next(a.snapshotsSent)).isEqualTo(new TestPeer.Sent(2, false));

@@ -12,9 +12,8 @@ const LINKS = {
     live: '',
     silent: 'connected, but sends no data',
     lost: 'not reachable',
-    unrelayed: 'sends no live view; it may run an earlier release',
 };
-const SHORT_LINKS = {connecting: 'connecting', silent: 'silent', lost: 'unreachable', unrelayed: 'no live view'};
+const SHORT_LINKS = {connecting: 'connecting', silent: 'silent', lost: 'unreachable'};
 /** A card shows these figures at once, and the others on request. */
 const MAIN_FIGURES = ['term', 'committed', 'applied'];
 
@@ -189,11 +188,7 @@ function ownFigures(member) {
     ];
 }
 
-// A member of an earlier release reports no capacity.
 function capacityRows(capacity) {
-    if (!capacity) {
-        return [];
-    }
     const {index, disk, closest} = capacity;
     const {usedBytes, limitBytes} = capacity[closest];
     return [

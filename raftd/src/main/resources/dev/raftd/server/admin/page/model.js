@@ -12,7 +12,7 @@ export const ROLES = {
     StateLeader: 'leader',
 };
 
-/** One member. Its link is the state of its frames: 'connecting', 'live', 'silent', 'lost', or 'unrelayed' if it answers without frames. */
+/** One member. Its link is the state of its frames: 'connecting', 'live', 'silent' or 'lost'. */
 export class Member {
     link = 'connecting';
     status = null;
@@ -167,16 +167,14 @@ export class Model extends EventTarget {
         this.members = new Map([...this.members].sort(([a], [b]) => a - b));
     }
 
-    /** @param answered whether the member responds, but without frames */
-    lost(id, answered = false) {
+    lost(id) {
         const member = this.members.get(id);
-        const link = answered ? 'unrelayed' : 'lost';
-        if (!member || member.link === link || this.isPaused) {
+        if (!member || member.link === 'lost' || this.isPaused) {
             return;
         }
-        member.link = link;
+        member.link = 'lost';
         member.lostAt = performance.now();
-        this.#event('link', `Member ${id} ${answered ? 'sends no live view' : 'is not reachable'}`);
+        this.#event('link', `Member ${id} is not reachable`);
         this.#findLeader(null);
         this.#emit('change');
     }

@@ -123,7 +123,7 @@ export class RaftStream {
         if (name === 'frame' || name === 'relayed') {
             this.#model.update(data, name === 'frame');
         } else if (name === 'lost') {
-            this.#model.lost(data.member, data.answered);
+            this.#model.lost(data.member);
         } else if (name === 'dropped') {
             this.#model.dropped(this.#model.selfId, data.frames);
         }
