@@ -157,7 +157,7 @@ public final class Cluster {
     public ProposeResponse propose(Bytes key, Bytes value) throws RequestException {
         String target = new RequestTarget(Paths.PROPOSE).segment(key).toString();
         try {
-            return sendToUpgraded(unrepeatableWrite("PUT", target, new PutRequest(value), ProposeResponse.class), "has no 'propose'");
+            return send(unrepeatableWrite("PUT", target, new PutRequest(value), ProposeResponse.class));
         } catch (RequestException e) {
             throw e.problem().mayBeApplied() ? e.reworded(e.problem().detail(), "look for the entry with 'raftctl log --all'") : e;
         }
@@ -267,42 +267,25 @@ public final class Cluster {
     }
 
     private Attempt<Evidence> evidence(Endpoint endpoint, RequestTarget target, Duration timeLimit) {
-        ApiRequest<Evidence> complete = ApiRequest.read(target.toString(), Evidence.class);
-        if (!hidesKeys) {
-            return transport.attempt(endpoint, complete, timeLimit);
-        }
-        Attempt<Evidence> hidden = transport.attempt(endpoint,
-                ApiRequest.read(target.parameter(Paths.KEYS, false).toString(), Evidence.class), timeLimit);
-        if (!(hidden instanceof Attempt.RefusedRequest<Evidence>)) {
-            return hidden;
-        }
-        // An earlier release rejects the parameter. It counts no prefixes, but may forward the request to a leader that does.
-        Attempt<Evidence> retry = transport.attempt(endpoint, complete, timeLimit);
-        return retry instanceof Attempt.Answered<Evidence>(Evidence evidence) && evidence.usage() != null ? hidden : retry;
+        return transport.attempt(endpoint, ApiRequest.read(evidenceTarget(target), Evidence.class), timeLimit);
+    }
+
+    /// Asks the member to leave out keys and prefixes, if this client hides them.
+    private String evidenceTarget(RequestTarget target) {
+        return (hidesKeys ? target.parameter(Paths.KEYS, false) : target).toString();
     }
 
     /// Incidents that the connected member has recorded since the given Unix time in milliseconds.
     public IncidentsResponse incidents(long sinceMillis) throws RequestException {
         RequestTarget target = new RequestTarget(Paths.INCIDENTS).parameter("since", sinceMillis);
-        ApiRequest<IncidentsResponse> complete = ApiRequest.read(target.toString(), IncidentsResponse.class);
-        if (hidesKeys) {
-            try {
-                return send(ApiRequest.read(target.parameter(Paths.KEYS, false).toString(), IncidentsResponse.class));
-            } catch (RequestException e) {
-                // an earlier release rejects the parameter, and its incidents name no prefixes
-                if (!e.is(ErrorCode.INVALID_ARGUMENT)) {
-                    throw e;
-                }
-            }
-        }
-        return send(complete);
+        return send(ApiRequest.read(evidenceTarget(target), IncidentsResponse.class));
     }
 
     /// The heaviest clients and prefixes of all members.
     ///
     /// @param window `minute` or `hour`
     public ClientsResponse clients(String window) throws RequestException {
-        return readFromUpgraded(new RequestTarget(Paths.CLIENTS).parameter("window", window), ClientsResponse.class, "the load by client");
+        return send(ApiRequest.read(new RequestTarget(Paths.CLIENTS).parameter("window", window).toString(), ClientsResponse.class));
     }
 
     /// @param depth levels of the tree below the prefix
@@ -310,7 +293,7 @@ public final class Cluster {
     public SpaceResponse space(Bytes prefix, int depth, int limit) throws RequestException {
         RequestTarget target = new RequestTarget(Paths.SPACE).parameter("prefix", prefix).parameter("depth", depth).parameter("limit",
                 limit);
-        return readFromUpgraded(target, SpaceResponse.class, "the space by prefix");
+        return send(ApiRequest.read(target.toString(), SpaceResponse.class));
     }
 
     /// The authors of the recent changes of a key, from all members.
@@ -321,23 +304,7 @@ public final class Cluster {
     /// @param before the previous page's `next` field, null for the newest changes
     public ChangeAuthors authors(Bytes key, @Nullable Long before) throws RequestException {
         RequestTarget target = new RequestTarget(Paths.AUTHORS).parameter("key", key);
-        return readFromUpgraded(before == null ? target : target.parameter("before", before), ChangeAuthors.class,
-                "the authors of changes");
-    }
-
-    /// Reads from a path that earlier releases do not have.
-    private <T> T readFromUpgraded(RequestTarget target, Class<T> answer, String subject) throws RequestException {
-        return sendToUpgraded(ApiRequest.read(target.toString(), answer), "does not report " + subject);
-    }
-
-    private <T> T sendToUpgraded(ApiRequest<T> request, String lack) throws RequestException {
-        try {
-            return send(request);
-        } catch (RequestException e) {
-            throw e.is(ErrorCode.NOT_FOUND)
-                    ? e.reworded("the member's release " + lack, "upgrade it, or use -e to choose an upgraded member")
-                    : e;
-        }
+        return send(ApiRequest.read((before == null ? target : target.parameter("before", before)).toString(), ChangeAuthors.class));
     }
 
     /// The connected member's metrics in the Prometheus text format.
@@ -484,24 +451,7 @@ public final class Cluster {
 
     /// Calls a method of etcd's JSON gateway; see [EtcdGateway].
     ObjectNode gateway(String method, ObjectNode request, boolean write) throws RequestException {
-        if (!security().hasIdentity()) {
-            return post(EtcdGateway.PATH + method, request, write);
-        }
-        try {
-            return post(Paths.ETCD + method, request, write);
-        } catch (RequestException e) {
-            if (!e.is(ErrorCode.NOT_FOUND)) {
-                throw e;
-            }
-        }
-        // a member of an earlier release lacks that path, and may not need the identity
-        try {
-            return post(EtcdGateway.PATH + method, request, write);
-        } catch (RequestException e) {
-            throw e.is(ErrorCode.UNAUTHENTICATED) || e.problem().status() == ErrorCode.UNAUTHENTICATED.httpStatus()
-                    ? e.reworded("the member's release accepts only a token for " + method, "upgrade it, or use etcdctl")
-                    : e;
-        }
+        return post((security().hasIdentity() ? Paths.ETCD : EtcdGateway.PATH) + method, request, write);
     }
 
     /// Calls a method of the Auth service; see [AuthClient].

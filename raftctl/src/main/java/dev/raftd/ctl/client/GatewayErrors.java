@@ -2,7 +2,6 @@ package dev.raftd.ctl.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.api.ErrorCode;
-import dev.raftd.api.OlderSentences;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.Problem;
 import java.util.Map;
@@ -44,7 +43,6 @@ final class GatewayErrors {
     private GatewayErrors() {}
 
     /// Null if the body is not an error of the gateway.
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     static @Nullable Problem problem(int status, JsonNode body, boolean write) {
         if (!body.path("code").isInt() || !body.path("message").isTextual()) {
             return null;
@@ -52,7 +50,7 @@ final class GatewayErrors {
         int grpcCode = body.path("code").asInt();
         String message = body.path("message").asText();
         Outcome refused = write ? Outcome.NOT_APPLIED : null;
-        String ownCode = body.path("raftdCode").asText(String.valueOf(OlderSentences.refusalOfCopy(message)));
+        String ownCode = body.path("raftdCode").asText();
         if (ownCode.equals(ErrorCode.READ_ONLY_COPY.toString())) {
             return refusal(status, ErrorCode.READ_ONLY_COPY, READ_ONLY_COPY, refused);
         }

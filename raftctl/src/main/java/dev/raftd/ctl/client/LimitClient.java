@@ -1,7 +1,6 @@
 package dev.raftd.ctl.client;
 
 import dev.raftd.api.Bytes;
-import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Limit;
 import dev.raftd.api.LimitsResponse;
 import dev.raftd.api.Paths;
@@ -15,11 +14,11 @@ public final class LimitClient {
     }
 
     public LimitsResponse list() throws RequestException {
-        return send(ApiRequest.read(Paths.LIMITS, LimitsResponse.class));
+        return cluster.send(ApiRequest.read(Paths.LIMITS, LimitsResponse.class));
     }
 
     public LimitsResponse set(Limit limit) throws RequestException {
-        return send(cluster.unrepeatableWrite("PUT", Paths.LIMITS, limit, LimitsResponse.class));
+        return cluster.send(cluster.unrepeatableWrite("PUT", Paths.LIMITS, limit, LimitsResponse.class));
     }
 
     public LimitsResponse remove(Limit selector) throws RequestException {
@@ -33,16 +32,6 @@ public final class LimitClient {
         if (selector.prefix() != null) {
             target.parameter("prefix", selector.prefix());
         }
-        return send(cluster.unrepeatableWrite("DELETE", target.toString(), null, LimitsResponse.class));
-    }
-
-    private LimitsResponse send(ApiRequest<LimitsResponse> request) throws RequestException {
-        try {
-            return cluster.send(request);
-        } catch (RequestException e) {
-            throw e.is(ErrorCode.NOT_FOUND)
-                    ? e.reworded("the member runs a release without limits", "upgrade all members to 0.3.0 or later")
-                    : e;
-        }
+        return cluster.send(cluster.unrepeatableWrite("DELETE", target.toString(), null, LimitsResponse.class));
     }
 }

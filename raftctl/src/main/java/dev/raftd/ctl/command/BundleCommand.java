@@ -197,7 +197,7 @@ final class BundleCommand implements Callable<Integer>, Configured {
         }
     }
 
-    /// Clears the range of the slowest watch, and the keys that a fenced source has changed. Members of earlier releases cannot leave them out.
+    /// Clears the range of the slowest watch, and the keys that a fenced source has changed. No member is trusted to do so.
     private static JsonNode withoutKeys(ClusterEvidence survey) {
         JsonNode evidence = ApiJson.lenient().valueToTree(survey);
         for (String field : List.of("oldestKeys", "strayKeys")) {

@@ -54,7 +54,7 @@ record CheckReport(CheckStatus status, String code, String sentence, @Nullable S
         return new CheckReport(status, failure.code(), failure.sentence(), failure.next(), null);
     }
 
-    /// A result is OK only if every member also passes `/health`, which really reads, and which members of earlier releases have too.
+    /// A result is OK only if every member also passes `/health`, which really reads.
     CheckReport confirmedBy(Cluster cluster, List<Endpoint> members) {
         if (status != CheckStatus.OK) {
             return this;

@@ -91,6 +91,9 @@ final class FailureMapper {
     int execution(Exception failure) {
         return switch (failure) {
             case CommandException e -> report(e.exitCode(), problem(e.code(), e.sentence(), e.next()));
+            // raftctl asks only for paths that every supported member serves
+            case RequestException e when e.is(ErrorCode.NOT_FOUND) -> report(exitCode(e),
+                    e.reworded(e.problem().detail(), "check that -e names the client URL of a member that runs 0.6.0 or later").problem());
             case RequestException e -> report(exitCode(e), e.problem());
             case UnfinishedException e -> new FailureMapper(session, invocation, words, "; " + e.advice()).execution(e.failure());
             case ParameterException e -> usage(e);

@@ -2,10 +2,10 @@ package dev.raftd.ctl.command;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
-import dev.raftd.api.OlderSentences;
 import dev.raftd.api.Problem;
 import dev.raftd.ctl.client.KeySpan;
 import dev.raftd.ctl.shell.ShellWords;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Turns the permission that a refusal names into the command that grants it.
@@ -13,12 +13,12 @@ final class GrantAdvice {
     private GrantAdvice() {}
 
     /// The problem's own next step, unless it is a refusal that a command can solve.
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     static String next(Problem problem) {
         if (!problem.code().equals(ErrorCode.PERMISSION_DENIED.toString())) {
             return problem.next();
         }
-        Problem.Denial denial = problem.denial() != null ? problem.denial() : OlderSentences.denial(problem.detail());
+        // etcd's JSON gateway does not say what the caller lacks
+        Problem.Denial denial = Objects.requireNonNullElse(problem.denial(), new Problem.Denial(null, false, false, null));
         String user = denial.user();
         String name = user != null ? ShellWords.quote(user) : "USER";
         if (user != null && denial.unknownUser()) {

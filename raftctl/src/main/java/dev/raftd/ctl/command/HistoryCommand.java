@@ -96,9 +96,7 @@ final class HistoryCommand implements Callable<Integer> {
             if (e.kind() == RequestException.RequestFailure.INTERRUPTED) {
                 throw e;
             }
-            if (!e.is(ErrorCode.NOT_FOUND)) {
-                warn("the authors are missing: " + e.problem().code() + ": " + e.problem().detail());
-            }
+            warn("the authors are missing: " + e.problem().code() + ": " + e.problem().detail());
         }
         if (!silent.isEmpty()) {
             warn(MemberIds.members(List.copyOf(silent)) + " did not answer, so some authors may be missing");

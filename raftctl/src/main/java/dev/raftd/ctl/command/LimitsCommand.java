@@ -79,8 +79,7 @@ final class LimitsCommand implements Callable<Integer>, Configured {
     }
 
     @Command(name = "set", description = {"Limits a client or a prefix, and lists all limits.",
-            "Numbers that are not given keep their value; 0 allows nothing.",
-            "After the first limit, members cannot be downgraded to a release before 0.3.0."})
+            "Numbers that are not given keep their value; 0 allows nothing."})
     private static final class SetOne implements Callable<Integer> {
         private final Invocation invocation;
 

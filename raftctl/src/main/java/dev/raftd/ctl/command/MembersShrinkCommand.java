@@ -151,7 +151,7 @@ final class MembersShrinkCommand implements Callable<Integer> {
         } while (!draining.isEmpty() && System.nanoTime() - endNanos < 0);
     }
 
-    /// A member of an earlier release cannot drain, and is removed without that.
+    /// A member that is down cannot drain, and must still be removed.
     private boolean tryDrain(Cluster cluster, Member member) {
         String url = member.clientUrl();
         try {

@@ -67,7 +67,6 @@ record Moment(String option, String text, @Nullable ZonedDateTime time, ZonedDat
         if (e.is(ErrorCode.PERMISSION_DENIED)) {
             return e.reworded(need + "; only root can ask for an archive, and " + e.problem().detail(), next);
         }
-        boolean hasNone = e.is(ErrorCode.NO_ARCHIVE) || e.is(ErrorCode.NOT_FOUND);
-        return hasNone ? e.reworded(need + "; the member has no archive, because it runs without --backup-to", next) : e;
+        return e.is(ErrorCode.NO_ARCHIVE) ? e.reworded(need + "; the member has no archive, because it runs without --backup-to", next) : e;
     }
 }

@@ -10,8 +10,7 @@ import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Style;
 import java.util.List;
 
-/// Asks members which of their entries were overwritten. The answers only add to another result, so a member that fails or runs an earlier
-/// release is skipped.
+/// Asks members which of their entries were overwritten. The answers only add to another result, so a member that fails is skipped.
 final class OverwrittenSurvey {
     /// Another result with these entries.
     record WithOverwritten<T>(@JsonUnwrapped T result, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<OverwrittenRange> overwritten) {}

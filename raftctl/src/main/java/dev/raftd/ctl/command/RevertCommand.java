@@ -40,7 +40,7 @@ final class RevertCommand implements Callable<Integer> {
     private static final int VALUE_CHARACTERS = 60;
     private static final String CONTINUE = "to continue with the same target, run: ";
     /// Before the preview, these errors mean that the user must choose another target.
-    private static final Set<ErrorCode> BAD_TARGET = Set.of(ErrorCode.NO_ARCHIVE, ErrorCode.NOT_IN_ARCHIVE, ErrorCode.NOT_FOUND,
+    private static final Set<ErrorCode> BAD_TARGET = Set.of(ErrorCode.NO_ARCHIVE, ErrorCode.NOT_IN_ARCHIVE,
             ErrorCode.REVISION_IN_FUTURE, ErrorCode.INVALID_ARGUMENT);
 
     private final Invocation invocation;

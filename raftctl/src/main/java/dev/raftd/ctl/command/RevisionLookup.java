@@ -50,8 +50,7 @@ final class RevisionLookup {
                 long revision = new ArchiveClient(member, _ -> {}).rememberedRevisionAt(millis, toleranceMillis);
                 return new FoundRevision(revision, toleranceMillis == 0);
             } catch (RequestException e) {
-                // an earlier release rejects the tolerance
-                if (!e.is(ErrorCode.NOT_FOUND) && !e.is(ErrorCode.INVALID_ARGUMENT)) {
+                if (!e.is(ErrorCode.NOT_FOUND)) {
                     throw e;
                 }
             }

@@ -103,7 +103,7 @@ public final class ClientsView {
                 out);
         // before the table, because 'top' shows only what fits on the screen
         answer.missing().forEach(
-                id -> out.line(Style.BAD, MemberIds.member(id) + " did not answer, or runs an earlier release; its requests are missing"));
+                id -> out.line(Style.BAD, MemberIds.member(id) + " did not answer; its requests are missing"));
         if (answer.weightError() > 0) {
             long points = Math.clamp((long) Math.ceil(100.0 * answer.weightError() / Math.max(1, total.weight())), 1, 100);
             Paragraph.print(Style.FAINT, "counts are approximate: a share may be up to "

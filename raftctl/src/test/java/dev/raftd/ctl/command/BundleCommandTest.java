@@ -47,7 +47,7 @@ class BundleCommandTest {
     @BeforeEach
     void serve() {
         String evidence = FakeMember.json(Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, member.url(), true)));
-        member.text("GET /v1/why?index=0", 200, "application/json",
+        member.text("GET /v1/why", 200, "application/json",
                 evidence.replace("\"oldestKeys\":\"\"", "\"oldestKeys\":\"secret/*\"").replace("\"follow\":null", """
                         "follow":{"state":"promoted","source":{"urls":[],"clusterId":"1"},"warnings":[],
                         "lastSwitch":{"step":"done","detail":"","fence":"1","strayKeys":"secret"}}"""));
@@ -108,7 +108,7 @@ class BundleCommandTest {
     }
 
     @Test
-    void theClusterTokenInTheMessageOfAnOlderMemberIsLeftOut() {
+    void theClusterTokenInTheMessageOfAMemberIsLeftOut() {
         member.on("GET /v1/incidents", new IncidentsResponse(1,
                 List.of(new Incident(2_000, "exited", 2, "run raftd restore --cluster-token=\"s3\\cret\" --id 2")), List.of()));
         assertThat(open(save(), "incidents", "").out()).contains("run raftd restore --cluster-token=(hidden)\n");
@@ -186,17 +186,7 @@ class BundleCommandTest {
     }
 
     @Test
-    void anEarlierReleaseIsAskedAgainWithoutTheParameter() {
-        member.refuse("GET /v1/why?index=0&keys=false", ErrorCode.INVALID_ARGUMENT, null)
-                .refuse("GET /v1/incidents", ErrorCode.INVALID_ARGUMENT, null)
-                .on("GET /v1/incidents", new IncidentsResponse(1, List.of(new Incident(2_000, "started", 1, "it started")), List.of()));
-        Path file = save();
-        assertThat(open(file, "status", "").out()).contains("\n1   Leader ");
-        assertThat(open(file, "incidents", "").out()).contains("it started");
-    }
-
-    @Test
-    void theRetryNeverAcceptsEvidenceWithPrefixes() {
+    void noBundleIsSavedIfAMemberCannotHidePrefixes() {
         try (FakeMember current = new FakeMember()) {
             current.refuse("GET /v1/why?index=0&keys=false", ErrorCode.INVALID_ARGUMENT, null);
             serveWithPrefix(current);
@@ -210,7 +200,7 @@ class BundleCommandTest {
     @Test
     void filesAreFetchedFromTheEndpointThatAnswered() throws IOException {
         try (FakeMember tunnel = new FakeMember()) {
-            tunnel.on("GET /v1/why?index=0",
+            tunnel.on("GET /v1/why",
                     Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, FakeMember.closedUrl(), true)));
             tunnel.text("GET /metrics", 200, "text/plain", "raftd_term 3\n");
             Path file = dir.resolve("tunnel.zip");
@@ -258,7 +248,7 @@ class BundleCommandTest {
     @Test
     void namesTheMembersThatAreMissing() {
         try (FakeMember survivor = new FakeMember()) {
-            survivor.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, survivor.url(), true),
+            survivor.on("GET /v1/why", Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, survivor.url(), true),
                     Samples.member(2, FakeMember.closedUrl(), false)));
             Run run = Ctl.at(survivor.url()).run("bundle", dir.resolve("b.zip").toString());
             assertThat(run.out()).contains("\nmember 2 did not answer; its data is missing\n");

@@ -37,7 +37,7 @@ class ClientsCommandTest {
         assertThat(run.status()).as("member 3 is missing").isEqualTo(ExitCode.INCOMPLETE);
         assertThat(run.out()).isEqualTo("""
                 last 60 s on members 1 and 2: 1001 requests/s, 12 errors, 85000 open watches
-                member 3 did not answer, or runs an earlier release; its requests are missing
+                member 3 did not answer; its requests are missing
                 counts are approximate: a share may be up to 2 percentage points too low
 
                 CLIENT                     SHARE  REQ/S  WRITES/S      IN/S    OUT/S    MEAN
@@ -78,10 +78,10 @@ class ClientsCommandTest {
     }
 
     @Test
-    void saysThatAnEarlierReleaseNeedsAnUpgrade() {
+    void aMemberWithoutThePathIsAFailureThatNamesTheSupportedReleases() {
         Run run = ctl.run("clients");
         assertThat(run.status()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("the member's release does not report the load by client; upgrade it");
+        assertThat(run.err()).contains("not_found", "a member that runs 0.6.0 or later");
     }
 
     @Test

@@ -42,7 +42,8 @@ class HistoryCommandTest {
                    8        0  (deleted)  -     -
             """;
 
-    private final FakeMember member = new FakeMember().on("GET /v1/history?key=k&oldest=true", HISTORY);
+    private final FakeMember member = new FakeMember().on("GET /v1/history?key=k&oldest=true", HISTORY)
+            .on("GET /v1/authors", new ChangeAuthors(List.of(), List.of(), null));
     private final Ctl ctl = Ctl.at(member.url()).patient();
 
     @AfterEach
@@ -83,13 +84,13 @@ class HistoryCommandTest {
     }
 
     @Test
-    void anEarlierReleaseHasNoAuthors() {
+    void changesWhoseAuthorsAreForgottenHaveNone() {
         assertThat(ctl.run("history", "k")).isEqualTo(new Run(0, WITHOUT_AUTHORS, ""));
     }
 
     @Test
     void aFailedRequestForTheAuthorsIsAWarning() {
-        member.refuse("GET /v1/authors", ErrorCode.OVERLOADED, null);
+        member.refuse("GET /v1/authors?key=k", ErrorCode.OVERLOADED, null);
         assertThat(ctl.run("history", "k"))
                 .isEqualTo(new Run(0, WITHOUT_AUTHORS, "raftctl: the authors are missing: overloaded: test rejection\n"));
         assertThat(ctl.run("history", "k", "-o", "json")).isEqualTo(new Run(0, JSON, ""));

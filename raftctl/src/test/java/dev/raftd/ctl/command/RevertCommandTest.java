@@ -99,13 +99,6 @@ final class RevertCommandTest {
     }
 
     @Test
-    void anEarlierReleaseIsAskedWithoutATolerance() {
-        answer(member.refuse(ANY_TIME, ErrorCode.INVALID_ARGUMENT, null), ARCHIVE, 7);
-
-        assertThat(resolved()).endsWith("revision 7");
-    }
-
-    @Test
     void theArchiveImprovesAnEstimate() {
         answer(member, ESTIMATE, 6);
         answer(member, ARCHIVE, 7);

@@ -46,7 +46,7 @@ class UsagePollerTest {
     void aFailureIsShownAndNotRetriedEarly() {
         UsagePanel panel = Objects.requireNonNull(poller.poll(TopView.SPACE));
         assertThat(panel.lines(new TextStyle(true, true), 80, Frame.NO_NAMES).getFirst().toString())
-                .startsWith(" not_found: the member's release does not report the space by prefix");
+                .startsWith(" not_found: ");
         assertThat(requestsWithin(29, TopView.SPACE)).isZero();
     }
 }

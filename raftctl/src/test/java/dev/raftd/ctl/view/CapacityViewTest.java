@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class CapacityViewTest {
-    private static final StatusResponse EARLIER_RELEASE = Samples.status(3, 1, 120, 120);
+    private static final StatusResponse WITHOUT_CAPACITY = Samples.status(3, 1, 120, 120);
 
     /// Each limit is 100 MiB.
     private static StatusResponse member(long id, long storeMib, long indexMib, long filesMib) {
@@ -35,7 +35,7 @@ final class CapacityViewTest {
 
     @Test
     void theClosestLimitOfAllMembersIsNamed() {
-        assertThat(text(member(1, 30, 5, 20), EARLIER_RELEASE)).isEqualTo("index: 5 MiB of 100 MiB; closest limit: quota, 30 % used");
+        assertThat(text(member(1, 30, 5, 20), WITHOUT_CAPACITY)).isEqualTo("index: 5 MiB of 100 MiB; closest limit: quota, 30 % used");
         assertThat(text(member(1, 30, 5, 20), member(2, 30, 5, 60))).endsWith("closest limit: disk of member 2, 60 % used");
     }
 
@@ -45,7 +45,7 @@ final class CapacityViewTest {
     }
 
     @Test
-    void membersOfAnEarlierReleaseHaveNoLine() {
-        assertThat(text(EARLIER_RELEASE)).isEmpty();
+    void membersWithoutACapacityHaveNoLine() {
+        assertThat(text(WITHOUT_CAPACITY)).isEmpty();
     }
 }
