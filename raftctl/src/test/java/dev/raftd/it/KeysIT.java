@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import com.sun.management.OperatingSystemMXBean;
 import dev.raftd.ctl.command.CommandTree;
 import dev.raftd.ctl.command.Session;
+import dev.raftd.ctl.command.SlowClock;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.it.Dist.Result;
 import java.io.ByteArrayInputStream;
@@ -56,7 +57,7 @@ final class KeysIT {
         ByteArrayInputStream in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
         int status;
         try (Session session = new Session(in, lines(out), lines(err), false,
-                Map.of("RAFTCTL_ENDPOINTS", endpoints(), Session.SLOW_CLOCK_VARIABLE, "1"))) {
+                Map.of("RAFTCTL_ENDPOINTS", endpoints()), SlowClock::nanos)) {
             status = new CommandTree(session)
                     .execute(Stream.concat(Stream.of("--timeout", "60s"), Stream.of(words)).toArray(String[]::new));
         }

@@ -2,7 +2,6 @@ package dev.raftd.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.ctl.command.Session;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +71,7 @@ final class KubeadmIT {
         assertThat(read("on-etcd")).isEqualTo(onEtcd);
 
         assertThat(move(toRaftd + prepare)).contains(RAFTD, "node1 runs raftd\nnode2 runs raftd\nnode3 runs raftd");
-        assertThat(paste(first(), "export " + Session.SLOW_CLOCK_VARIABLE + "=1\n" + status)).contains("leader");
+        assertThat(paste(first(), status.replace("raftctl ", "raftctl --timeout 2m "))).contains("leader");
         assertThat(read("on-etcd")).isEqualTo(onEtcd);
         String onRaftd = create("on-raftd");
         for (String late : List.of(prepare, stopApiServer, saveSnapshot, replaceData, startMember, startApiServer, cancel)) {

@@ -1,7 +1,6 @@
 package dev.raftd.it;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.raftd.ctl.command.Session;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,7 +40,6 @@ final class SurfaceProbe implements AutoCloseable {
     private Set<String> run(String line) throws IOException, InterruptedException {
         String[] parts = line.split(" (?=\\{)", 2);
         List<String> command = Dist.command("raftctl", "-e", member.clientUrl, "-o", "json", "--timeout", "2m");
-        command.addAll(0, List.of("env", Session.SLOW_CLOCK_VARIABLE + "=1"));
         command.addAll(List.of(parts[0].split(" ")));
         Dist.Result result = Dist.run(parts.length > 1 ? parts[1] : "", command);
         Set<String> facts = new TreeSet<>(Set.of("exit=" + result.status()));

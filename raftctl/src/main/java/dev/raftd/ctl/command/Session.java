@@ -19,19 +19,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import org.jline.terminal.Terminal.Signal;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
 
-/// State that commands share: streams, environment, defaults for the global options, and connections. The process has one session, and
+/// State that commands share: streams, environment, nanos, defaults for the global options, and connections. The process has one session, and
 /// each shell has another. Confined to the thread that executes commands.
 public final class Session implements AutoCloseable {
     /// Longer than a member's default request timeout (5 s), so that the member times out first and can report the reason.
     static final Duration TIMEOUT = Duration.ofSeconds(6);
-    /// Only for tests. Commands such as `status` give a member about a second whatever the timeout is; this variable stretches that time.
-    public static final String SLOW_CLOCK_VARIABLE = "RAFTCTL_TEST_SLOW_CLOCK";
-    private static final int SLOW_CLOCK_DIVISOR = 60;
 
     private final @Nullable InputStream in;
     private final InputStream confirmations;
@@ -40,6 +38,7 @@ public final class Session implements AutoCloseable {
     private final boolean terminal;
     private final @Nullable OpenTerminal shellTerminal;
     private final Map<String, String> environment;
+    private final LongSupplier nanos;
     private final SessionDefaults settings;
     private final Interrupts interrupts;
     private @Nullable MemberConnections transport;
@@ -55,12 +54,17 @@ public final class Session implements AutoCloseable {
 
     /// @param terminal whether input and output are a terminal
     public Session(InputStream in, LineOutput out, LineOutput err, boolean terminal, Map<String, String> environment) {
-        this(in, in, out, err, terminal, null, environment, new SessionDefaults(List.of(), Format.TABLE, TIMEOUT, null),
+        this(in, out, err, terminal, environment, System::nanoTime);
+    }
+
+    /// @param nanos the clock for deadlines that are shorter than the timeout, such as the second that `status` gives a member
+    public Session(InputStream in, LineOutput out, LineOutput err, boolean terminal, Map<String, String> environment, LongSupplier nanos) {
+        this(in, in, out, err, terminal, null, environment, nanos, new SessionDefaults(List.of(), Format.TABLE, TIMEOUT, null),
                 new Interrupts(action -> Interrupts.onSignal(Signal.INT, action)));
     }
 
     private Session(@Nullable InputStream in, InputStream confirmations, LineOutput out, LineOutput err, boolean terminal,
-            @Nullable OpenTerminal shellTerminal, Map<String, String> environment, SessionDefaults settings,
+            @Nullable OpenTerminal shellTerminal, Map<String, String> environment, LongSupplier nanos, SessionDefaults settings,
             Interrupts interrupts) {
         this.in = in;
         this.confirmations = confirmations;
@@ -69,6 +73,7 @@ public final class Session implements AutoCloseable {
         this.terminal = terminal;
         this.shellTerminal = shellTerminal;
         this.environment = environment;
+        this.nanos = nanos;
         this.settings = settings;
         this.interrupts = interrupts;
     }
@@ -76,18 +81,17 @@ public final class Session implements AutoCloseable {
     /// A session for the commands of an interactive shell. They can ask the user for confirmation.
     Session shell(SessionDefaults shellSettings, OpenTerminal shellTerminal, LineOutput shellOut, Interrupts shellInterrupts) {
         return new Session(null, shellTerminal.terminal().input(), shellOut, terminal ? shellOut : err, terminal, shellTerminal,
-                environment,
-                shellSettings, shellInterrupts);
+                environment, nanos, shellSettings, shellInterrupts);
     }
 
     /// A session for the commands of a script. They cannot read standard input, because it contains the script.
     Session script(SessionDefaults shellSettings, InputStream script) {
-        return new Session(null, script, out, terminal ? out : err, terminal, null, environment, shellSettings, interrupts);
+        return new Session(null, script, out, terminal ? out : err, terminal, null, environment, nanos, shellSettings, interrupts);
     }
 
     /// A copy with different defaults.
     Session with(SessionDefaults defaults) {
-        return new Session(in, confirmations, out, err, terminal, shellTerminal, environment, defaults, interrupts);
+        return new Session(in, confirmations, out, err, terminal, shellTerminal, environment, nanos, defaults, interrupts);
     }
 
     /// Returns the cluster at these endpoints. Reuses the previous client if possible, because it remembers which endpoint answers.
@@ -100,8 +104,7 @@ public final class Session implements AutoCloseable {
             return cached;
         }
         if (transport == null) {
-            int divisor = environment.containsKey(SLOW_CLOCK_VARIABLE) ? SLOW_CLOCK_DIVISOR : 1;
-            transport = new MemberConnections(security, () -> System.nanoTime() / divisor);
+            transport = new MemberConnections(security, nanos);
         }
         Cluster fresh = new Cluster(transport.with(security), endpoints, wanted.timeout);
         cluster = endpoints.equals(settings.endpoints) || settings.endpoints.isEmpty() ? fresh : cached;

@@ -10,7 +10,6 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -86,9 +85,7 @@ final class Ctl {
         if (realDeadlines) {
             return new Session(input.get(), out, err, terminal, environment);
         }
-        Map<String, String> variables = new HashMap<>(environment);
-        variables.put(Session.SLOW_CLOCK_VARIABLE, "1");
-        return new Session(input.get(), out, err, terminal, variables)
+        return new Session(input.get(), out, err, terminal, environment, SlowClock::nanos)
                 .with(new Session.SessionDefaults(List.of(), Format.TABLE, Duration.ofMinutes(1), null));
     }
 

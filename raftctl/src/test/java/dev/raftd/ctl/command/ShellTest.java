@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import mockwebserver3.MockResponse;
 import org.jline.terminal.Attributes.ControlChar;
 import org.jline.terminal.Attributes.LocalFlag;
@@ -57,7 +58,7 @@ class ShellTest {
     private static final String CTRL_D = "\u0004";
     private static final String UP = "\u001b[A";
 
-    private Map<String, String> environment = Map.of(Session.SLOW_CLOCK_VARIABLE, "1");
+    private LongSupplier clock = SlowClock::nanos;
     private final FakeMember member = new FakeMember();
     private final ByteArrayOutputStream screen = new ByteArrayOutputStream();
 
@@ -111,7 +112,7 @@ class ShellTest {
         LineOutput out = new LineOutput(new PrintStream(terminal[0].output(), true, StandardCharsets.UTF_8), false);
         SessionDefaults settings = new SessionDefaults(List.of(new Endpoint(member.url())), Format.TABLE, Duration.ofMinutes(1),
                 ClientSecurity.NONE);
-        try (Session session = new Session(InputStream.nullInputStream(), out, out, true, environment);
+        try (Session session = new Session(InputStream.nullInputStream(), out, out, true, Map.of(), clock);
                 Session inside = session.shell(settings, new OpenTerminal(terminal[0], new ShutdownActions()), out,
                         interrupts)) {
             return new Shell(new CommandTree(inside), out).interactive(terminal[0],
@@ -191,7 +192,7 @@ class ShellTest {
     /// 'why' cancels its request to the member that does not answer, and only that one.
     @Test
     void commandsAfterADiagnosisReachTheMembers() throws IOException {
-        environment = Map.of();
+        clock = System::nanoTime;
         try (FakeMember silent = new FakeMember()) {
             silent.stall("GET /v1/why?index=0");
             member.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 2, 120, 118), 60_000,

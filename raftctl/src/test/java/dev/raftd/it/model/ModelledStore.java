@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.raftd.api.Bytes;
 import dev.raftd.ctl.command.CommandTree;
 import dev.raftd.ctl.command.Session;
+import dev.raftd.ctl.command.SlowClock;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.it.Member;
 import dev.raftd.it.RealCluster;
@@ -217,9 +218,10 @@ final class ModelledStore implements AutoCloseable {
             }
         };
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        Map<String, String> environment = Map.of("RAFTCTL_ENDPOINTS", member.clientUrl, Session.SLOW_CLOCK_VARIABLE, "1", "XDG_STATE_HOME",
+        Map<String, String> environment = Map.of("RAFTCTL_ENDPOINTS", member.clientUrl, "XDG_STATE_HOME",
                 dir.toString());
-        try (Session session = new Session(new ByteArrayInputStream(input.array()), lines(out), lines(err), false, environment)) {
+        try (Session session = new Session(new ByteArrayInputStream(input.array()), lines(out), lines(err), false, environment,
+                SlowClock::nanos)) {
             int status = new CommandTree(session).execute(Stream.concat(Stream.of("--timeout", "2m"), Stream.of(words)).toList());
             return new Answer(String.join(" ", words), status, Bytes.of(out.toByteArray()), err.toString(UTF_8));
         }
