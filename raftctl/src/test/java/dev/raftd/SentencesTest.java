@@ -22,13 +22,13 @@ final class SentencesTest {
     private static final String SEARCH = "(contains|startsWith|endsWith|indexOf|lastIndexOf|matches|regionMatches|split|replace\\w*)\\(";
     private static final Pattern SEARCHES_SENTENCE = Pattern
             .compile(SENTENCE + "\\)?\\s*\\.(" + SEARCH + "|equals\\(\")|\\.matcher\\([\\w.()\\s]*?" + SENTENCE);
-    /// The adapter for members of 0.5.0 and earlier, and the removal of a final period.
-    private static final Set<String> ALLOWED = Set.of("OlderSentences.java", "ExitReason.java");
+    /// The reader of stored texts, and the removal of a final period.
+    private static final Set<String> ALLOWED = Set.of("StoredTexts.java", "ExitReason.java");
 
     @Test
     @Tag("full")
     @Tag("gate")
-    void onlyTheAdapterSearchesASentence() throws IOException {
+    void onlyTheReaderOfStoredTextsSearchesASentence() throws IOException {
         List<String> searches = new ArrayList<>();
         for (String module : List.of("common", "raftd", "raftctl")) {
             try (Stream<Path> files = Files.walk(TOP.resolve(module).resolve("src/main/java"))) {
@@ -38,7 +38,7 @@ final class SentencesTest {
                 }
             }
         }
-        assertThat(searches).as("give the fact a field, and read the sentence of older members in OlderSentences").isEmpty();
+        assertThat(searches).as("give the fact a field; only StoredTexts reads sentences, from data that has no fields").isEmpty();
     }
 
     /// The simulation checks what members say, as a test does.

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param code   a stable identifier in lower case
 /// @param detail one sentence about this occurrence
 /// @param next   the next safe step
-/// @param kind   tells apart the conditions that share a code; null from members of 0.5.0 and earlier, like `facts`
+/// @param kind   tells apart the conditions that share a code; null in a bundle that lacks it, like `facts`
 /// @param facts  the values in the sentences, by name
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Alarm(String code, String detail, String next, @Nullable String kind, @Nullable Map<String, Object> facts) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What an archive can restore, and what is wrong with it.
@@ -13,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 /// @param ranges       every state within one of these can be restored; oldest first
 /// @param faults       gaps, and files that cannot be used
 /// @param verification null if the files were only listed
-/// @param timeline     the one that the ranges and snapshots describe: the cluster's own, or else the newest; null from release 0.3.0
+/// @param timeline     the one that the ranges and snapshots describe: the cluster's own, or else the newest
 /// @param timelines    oldest first
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ArchiveReport(String location, String clusterId, long files, long sizeBytes, List<ListedRange> ranges,
-        List<ListedSnapshot> snapshots, List<ArchiveProblem> faults, @Nullable Verification verification, @Nullable String timeline,
+        List<ListedSnapshot> snapshots, List<ArchiveProblem> faults, @Nullable Verification verification, String timeline,
         List<ListedTimeline> timelines) {
     public ArchiveReport {
-        timelines = List.copyOf(Objects.requireNonNullElse(timelines, List.of()));
+        timelines = List.copyOf(timelines);
     }
 
     /// One unbranched history.

@@ -41,7 +41,7 @@ public record BackupStatus(String location, boolean writing, long index, long re
     }
 
     public BackupStatus {
-        // earlier releases do not send it
+        // a bundle may lack it
         lost = List.copyOf(Objects.requireNonNullElse(lost, List.of()));
     }
 

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// @param leading          null if this member is not the leader or the raft loop does not answer
 /// @param waiting          pending requests; null if the raft loop does not answer
 /// @param entry            the requested entry; null if none was requested
-/// @param tls              null if the member's release has no TLS
-/// @param valueReads       null if the member's release keeps all values in memory
-/// @param usage            null if the member's release does not count its clients
+/// @param tls              null in a bundle that lacks it
+/// @param valueReads       null in a bundle that lacks it
+/// @param usage            null in a bundle that lacks it
 public record Evidence(long id, String clusterId, long tickMillis, int electionTicks, @Nullable String notServingReason, String role,
         long term, long lead, int leaderChanges, int starts, List<Member> members, @Nullable StatusResponse status,
         @Nullable Election election,
@@ -73,8 +73,8 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param transferMillis    time since the current leadership transfer started
     /// @param rejections        the last append that each member rejected
     /// @param lags              members that are missing entries
-    /// @param writes            recent write load; null if the member runs an older version
-    /// @param unusedId          the smallest id that a new member can get; 0 if the member runs 0.5.0 or earlier
+    /// @param writes            recent write load; null in a bundle that lacks it
+    /// @param unusedId          the smallest id that a new member can get; 0 in a bundle that lacks it
     public record LeaderEvidence(@JsonUnwrapped UncommittedData uncommitted, int inflightsMax, long pendingChange, long firstIndexOfTerm,
             int readsUnconfirmed, int readsEarly, long transferMillis, List<Rejection> rejections, List<Lag> lags,
             @Nullable RecentWrites writes, long unusedId) {}
@@ -195,7 +195,7 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param full          whether entries are waiting for disk space
     /// @param queued        pending storage operations
     /// @param stalledMillis duration of the current write, measured in ticks of the raft loop
-    /// @param growth        null if the member's release does not measure it, or its raft loop does not answer
+    /// @param growth        null if the member's raft loop does not answer, and in a bundle that lacks it
     public record Writer(boolean full, long freeBytes, int queued, long stalledMillis, RecentSyncs syncs, @Nullable LogGrowth growth) {
         /// @deprecated Use [RecentSyncs#lastMillis].
         @Deprecated
@@ -237,7 +237,7 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param exit             why the peer's process ended; null if the peer reported no exit or has reconnected since
     /// @param shortage         the peer's lack of CPU or memory; null if the peer reported none, or has been running without one since
     /// @param exits            how many exits the peer reported in the last minute; 0 if it has reported none for 20 seconds
-    /// @param path             measurements over established connections; [PathEvidence#UNKNOWN] if the member's release takes none
+    /// @param path             measurements over established connections; [PathEvidence#UNKNOWN] in a bundle that lacks them
     public record Link(long peer, String url, boolean connected, long sinceMillis, int breaks, String cause, String detail, int queued,
             int queuedMax, long droppedAgoMillis, long connectMillis, PacketLoss loss,
             @Nullable SnapshotProgress snapshot, @Nullable Exit exit, @Nullable Shortage shortage, int exits, PathEvidence path) {
@@ -249,7 +249,7 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
         public static final long GAP_MILLIS_MAX = 3_000;
 
         public Link {
-            // missing in the JSON of earlier releases
+            // a bundle may lack these
             path = Objects.requireNonNullElse(path, PathEvidence.UNKNOWN);
         }
 

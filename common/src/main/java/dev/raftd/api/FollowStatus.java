@@ -15,9 +15,11 @@ import org.jspecify.annotations.Nullable;
 /// @param verification the last result; null for none
 /// @param warnings     what would break if the source's clients used this cluster, each with the next step; only on the leader
 /// @param lastSwitch   the last request for a switch; null for none
+/// @param problemAdvice the parts of `problem`; null without one
+/// @param sourceAlarms the alarms that make the source refuse writes, without this copy's fence; only on the leader
 public record FollowStatus(String state, SourceStatus source, boolean leading, long revision, long lagRevisions, long lagMillis,
         @Nullable String problem, boolean verifying, @Nullable VerifyResult verification, List<String> warnings,
-        @Nullable SwitchStatus lastSwitch) {
+        @Nullable SwitchStatus lastSwitch, @Nullable Advice problemAdvice, List<Advice> sourceAlarms) {
     /// The cluster follows its source, and refuses changes by clients.
     public static final String STANDBY = "standby";
     /// The cluster follows its source, and sends the changes of its clients there.
@@ -32,6 +34,12 @@ public record FollowStatus(String state, SourceStatus source, boolean leading, l
     public static final String PROMOTED = "promoted";
     /// A healthy copy lags by milliseconds.
     private static final long LAG_MILLIS_MAX = 10_000;
+
+    /// Members of 0.6.0 and their bundles have only the texts.
+    public FollowStatus {
+        problemAdvice = problemAdvice == null && problem != null ? StoredTexts.advice(problem) : problemAdvice;
+        sourceAlarms = sourceAlarms == null ? StoredTexts.sourceAlarms(warnings) : sourceAlarms;
+    }
 
     /// @param clusterId     16 hex digits
     /// @param version       the version of etcd that it reports; null unless this member has reached it
@@ -54,14 +62,15 @@ public record FollowStatus(String state, SourceStatus source, boolean leading, l
     ///
     /// @param request       the log index of the request
     /// @param step          [#CHECKING], then [#READY], [#REFUSED] or [#PAUSING], then [#DONE], or [#UNDOING] and [#UNDONE]
-    /// @param detail        what was checked, or why the switch was refused or undone, with the next step after the first semicolon
+    /// @param detail        what was checked, or why the switch was refused or undone, with the next step
     /// @param fence         the member id of its CORRUPT alarm on the source, in decimal as etcdctl prints it
     /// @param revision      the source's last revision; 0 unless [#DONE]
     /// @param pauseMillis   how long writes have waited, without the last commit; 0 unless [#DONE]
     /// @param strayRevision the source's highest known revision if it has accepted writes after the switch; otherwise 0
     /// @param strayKeys     the first keys of these writes, quoted; empty for a caller who may not read every key
+    /// @param failure       the parts of `detail`; null unless [#REFUSED], [#UNDOING] or [#UNDONE]
     public record SwitchStatus(long request, String step, String detail, String fence, long revision, long pauseMillis, long strayRevision,
-            String strayKeys) {
+            String strayKeys, @Nullable Advice failure) {
         public static final String CHECKING = "checking";
         /// A dry run has passed.
         public static final String READY = "ready";
@@ -72,6 +81,15 @@ public record FollowStatus(String state, SourceStatus source, boolean leading, l
         public static final String UNDOING = "undoing";
         public static final String UNDONE = "undone";
         public static final String DONE = "done";
+
+        /// Members of 0.6.0 and their bundles have only the detail.
+        public SwitchStatus {
+            failure = failure == null && hasFailed(step) ? StoredTexts.advice(detail) : failure;
+        }
+
+        public static boolean hasFailed(String step) {
+            return step.equals(REFUSED) || step.equals(UNDOING) || step.equals(UNDONE);
+        }
 
         public boolean inProgress() {
             return step.equals(CHECKING) || step.equals(PAUSING) || step.equals(UNDOING);
@@ -98,12 +116,6 @@ public record FollowStatus(String state, SourceStatus source, boolean leading, l
         boolean isUndoing = refusesWrites() && lastSwitch != null && lastSwitch.step().equals(SwitchStatus.UNDOING);
         return hasLeader ? isUndoing && problem != null : isUndoing || state.equals(SWITCHING);
     }
-
-    /// The start of the warning about an alarm of the source.
-    ///
-    /// @deprecated Only for raftd and raftctl. The wording of a warning is for people; ask the source for its alarms.
-    @Deprecated
-    public static final String SOURCE_ALARM = "the source has the alarm ";
 
     /// Whether the copy has stopped, fails or lags.
     public boolean needsAttention() {

@@ -20,7 +20,7 @@ public record IncidentsResponse(long id, List<Incident> incidents, List<LoadSamp
     /// @param member   the member concerned, 0 for the whole cluster
     /// @param detail   a description; at the end of a problem, it starts with `ended after`
     /// @param detailWithKeys the description with the prefixes and keys that it concerns; null if there are none, or they are hidden. `detail`
-    ///                       never has them, because earlier releases of raftctl copy it into bundles
+    ///                       never has them
     /// @param endedAfterSeconds how long the problem lasted; null unless this incident marks its end
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Incident(long atMillis, String code, long member, String detail, @Nullable String detailWithKeys,
@@ -35,11 +35,10 @@ public record IncidentsResponse(long id, List<Incident> incidents, List<LoadSamp
             return detailWithKeys == null ? this : new Incident(atMillis, code, member, withKeys ? detailWithKeys : detail);
         }
 
-        @SuppressWarnings("deprecation") // deprecated only for other programs
         public Incident {
             Objects.requireNonNull(code);
             Objects.requireNonNull(detail);
-            endedAfterSeconds = endedAfterSeconds != null ? endedAfterSeconds : OlderSentences.endedAfterSeconds(detail);
+            endedAfterSeconds = endedAfterSeconds != null ? endedAfterSeconds : StoredTexts.endedAfterSeconds(detail);
         }
 
         /// Creates the incident that marks the end of this problem.
@@ -56,7 +55,7 @@ public record IncidentsResponse(long id, List<Incident> incidents, List<LoadSamp
     /// Peak values over a ten-second interval.
     ///
     /// @param syncMillis the longest log sync
-    /// @param activity   null in the first sample of a process, and in samples of earlier releases
+    /// @param activity   null in the first sample of a process, and in stored samples that lack it
     public record LoadSample(long atMillis, long syncMillis, List<LinkSample> links, @Nullable ActivitySample activity) {
         public LoadSample {
             links = List.copyOf(links);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param outcome   whether a write was applied; null for requests that change nothing
 /// @param next      the next safe step
 /// @param requestId identifies the request in the member's log
-/// @param denial    what the caller lacks; null unless the code is `permission_denied`, and from members of 0.5.0 and earlier
+/// @param denial    what the caller lacks; null unless the code is `permission_denied`
 public record Problem(@JsonUnwrapped ProblemType kind, int status, String code, String detail, @Nullable Outcome outcome, String next,
         String requestId, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Denial denial) {
     public static final String MEDIA_TYPE = "application/problem+json";

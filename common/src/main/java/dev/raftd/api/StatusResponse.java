@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// @param peers    replication progress of each member; empty unless this member is the leader
 /// @param alarms   conditions that need an operator
 /// @param readySeq sequence number of the last Ready
-/// @param format   null if the member runs a release without format levels
-/// @param capacity null if the member runs a release that keeps its whole store in memory
+/// @param format   null in a bundle that lacks it
+/// @param capacity null in a bundle that lacks it
 /// @param backup   null without `--backup-to`
 /// @param follow   null unless the cluster is or was a copy
 public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped RaftState raft, RaftLogStatus log, ConfigStatus config,

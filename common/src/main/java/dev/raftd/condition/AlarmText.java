@@ -6,7 +6,7 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.ApiJson;
 import dev.raftd.api.ErrorCode;
-import dev.raftd.api.OlderSentences;
+import dev.raftd.api.StoredTexts;
 import dev.raftd.condition.MemberCondition.CloneSeen;
 import dev.raftd.condition.MemberCondition.ConnectionLimit;
 import dev.raftd.condition.MemberCondition.CopyStopped;
@@ -55,9 +55,8 @@ public final class AlarmText {
     }
 
     /// The condition behind an alarm whose [Effects] belong to this type.
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     public static <T extends MemberCondition> T facts(Alarm alarm, Class<T> type) {
-        return JSON.convertValue(alarm.facts() == null ? OlderSentences.facts(alarm) : alarm.facts(), type);
+        return JSON.convertValue(alarm.facts() == null ? StoredTexts.facts(alarm) : alarm.facts(), type);
     }
 
     private static @Nullable Text text(String self, MemberCondition condition) {
@@ -94,7 +93,7 @@ public final class AlarmText {
             case Moved(String storedUrl, String actualUrl, String dataDir, boolean confirmed) -> new Text(
                     self + " has moved: its peer URL " + actualUrl + " differs from the stored one, " + storedUrl
                             + (confirmed
-                                    ? "; the move is confirmed, and waits for a leader of 0.5.0 or later that reaches the new URL"
+                                    ? "; the move is confirmed, and waits for a leader that reaches the new URL"
                                     : ""),
                     "restart it at the stored URL or, if the move is intended, run on its machine: raftd recover move " + quoted(dataDir));
             case CloneSeen(long member, String finding) -> new Text(

@@ -22,7 +22,7 @@ public final class ChainCheck extends X509ExtendedTrustManager {
         void verify(List<X509Certificate> chain, Trust.Usage usage, String host) throws TlsFault.Refusal;
     }
 
-    /// Clients in Java, and members of earlier releases, refuse a request for a certificate that is larger than 32 KiB.
+    /// Clients in Java refuse a request for a certificate that is larger than 32 KiB.
     private static final int ISSUER_BYTES_MAX = 32_000;
 
     private final Verifier verifier;

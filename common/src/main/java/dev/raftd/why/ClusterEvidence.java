@@ -1,9 +1,10 @@
 package dev.raftd.why;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.raftd.api.Advice;
 import dev.raftd.api.Evidence;
-import dev.raftd.api.OlderSentences;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.api.StoredTexts;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -49,22 +50,21 @@ public record ClusterEvidence(List<Evidence> evidence, List<SilentMember> silent
     public record SilentMember(long id, @Nullable String url, FailureKind how, String detail,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Explanation explanation) {
         public SilentMember {
-            explanation = explanation == null ? olderExplanation(how, detail) : explanation;
+            explanation = explanation == null ? storedExplanation(how, detail) : explanation;
         }
 
         public SilentMember(long id, @Nullable String url, FailureKind how, String detail) {
             this(id, url, how, detail, null);
         }
 
-        /// Release 0.5.0 and its bundles have only the detail: `REASON; NEXT` for TLS, and `CODE: REASON` for a member that waits.
-        @SuppressWarnings("deprecation") // deprecated only for other programs
-        private static @Nullable Explanation olderExplanation(FailureKind how, String detail) {
+        /// An old bundle has only the detail: `REASON; NEXT` for TLS, and `CODE: REASON` for a member that waits.
+        private static @Nullable Explanation storedExplanation(FailureKind how, String detail) {
             if (how == FailureKind.TLS) {
-                OlderSentences.Advice advice = OlderSentences.handshakeAdvice(detail);
+                Advice advice = StoredTexts.handshakeAdvice(detail);
                 return new Explanation(CauseCode.CLIENT_REFUSED, advice.fault(),
                         Objects.requireNonNullElse(advice.next(), CauseCode.CLIENT_REFUSED.next()));
             }
-            return OlderSentences.codeAndReason(detail).map(parts -> WaitingMembers.explanation(parts.getKey(), parts.getValue()))
+            return StoredTexts.codeAndReason(detail).map(parts -> WaitingMembers.explanation(parts.getKey(), parts.getValue()))
                     .orElse(null);
         }
 
@@ -81,7 +81,7 @@ public record ClusterEvidence(List<Evidence> evidence, List<SilentMember> silent
             NO_ANSWER,
             /// The member's URL is unknown.
             NO_URL,
-            /// The response was not evidence, for example because the member runs an older version.
+            /// The response was not evidence.
             OTHER,
             /// The member is running, but raftctl has no TLS connection to it.
             TLS,

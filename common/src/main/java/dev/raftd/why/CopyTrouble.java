@@ -1,9 +1,9 @@
 package dev.raftd.why;
 
 import dev.raftd.MemberIds;
+import dev.raftd.api.Advice;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.FollowStatus;
-import dev.raftd.api.OlderSentences;
 import dev.raftd.api.StatusResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /// Reports a copy that has stopped, fails or lags, and a source that a switch has left fenced or in use. Replaces the advice that does not
 /// work on a copy.
 record CopyTrouble(ClusterState state) {
-    /// Separates a member's problem from its next step.
     private static final String FULL_NEXT = "restart each member of the copy with a larger --quota for the data, or a larger heap for the "
             + "index, before the source compacts the missing revisions; a copy cannot delete keys or compact by itself";
     private static final String FILLING_NEXT = "on all members of the copy, raise --quota for the data, set a larger heap for the index, "
@@ -67,12 +66,11 @@ record CopyTrouble(ClusterState state) {
     boolean isForwardingRefused() {
         Evidence leader = state.leader();
         FollowStatus copying = leader == null ? null : follow(leader);
-        return copying != null && copying.state().equals(FollowStatus.FORWARDING) && !sourceAlarms(copying).isEmpty();
+        return copying != null && copying.state().equals(FollowStatus.FORWARDING) && !copying.sourceAlarms().isEmpty();
     }
 
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     private static List<Cause> sourceAlarms(FollowStatus follow) {
-        return OlderSentences.sourceAlarms(follow).stream()
+        return follow.sourceAlarms().stream()
                 .map(alarm -> new Cause(CauseCode.ALARM, 0, "forwarded writes fail: " + alarm.fault(),
                         Objects.requireNonNullElse(alarm.next(), CauseCode.ALARM.next()), evidence(follow), 0))
                 .toList();
@@ -143,13 +141,11 @@ record CopyTrouble(ClusterState state) {
         return status == null ? null : status.follow();
     }
 
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     private static Cause reported(CauseCode code, long member, String subject, FollowStatus follow) {
-        String problem = follow.problem();
-        if (problem == null) {
+        Advice advice = follow.problemAdvice();
+        if (advice == null) {
             return new Cause(code, member, subject, code.next(), evidence(follow), 0);
         }
-        OlderSentences.Advice advice = OlderSentences.advice(problem);
         return new Cause(code, member, subject + ": " + advice.fault(), Objects.requireNonNullElse(advice.next(), code.next()),
                 evidence(follow), 0);
     }

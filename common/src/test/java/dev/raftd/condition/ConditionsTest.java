@@ -66,7 +66,7 @@ class ConditionsTest {
     }
 
     @Test
-    void theFactsOfAnOlderMembersMoveComeFromItsSentences() {
+    void theFactsOfAMoveInAnOldBundleComeFromItsSentences() {
         Alarm older = new Alarm("member_moved", "member 2 has moved: its peer URL http://b:1 differs from the stored one, http://a:1",
                 "restart it at the stored URL or, if the move is intended, run on its machine: raftd recover move '/Bob'\\''s data'", null,
                 null);

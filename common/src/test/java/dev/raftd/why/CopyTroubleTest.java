@@ -2,6 +2,7 @@ package dev.raftd.why;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.Advice;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.FollowStatus;
 import dev.raftd.why.ClusterEvidence.SilentMember;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class CopyTroubleTest extends ThreeMembers {
     private static FollowStatus follow(String state, boolean leading, long lagMillis, String problem) {
         return new FollowStatus(state, new FollowStatus.SourceStatus(List.of("http://source"), "c2", null, 9, 0), leading, 7, 0, lagMillis,
-                problem, false, null, List.of(), null);
+                problem, false, null, List.of(), null, null, List.of());
     }
 
     private void all(String state, String problem) {
@@ -68,10 +69,10 @@ class CopyTroubleTest extends ThreeMembers {
     }
 
     private void switching(String state, String step, String problem) {
-        FollowStatus.SwitchStatus last = new FollowStatus.SwitchStatus(50, step, "", "77", 0, 0, 0, "");
+        FollowStatus.SwitchStatus last = new FollowStatus.SwitchStatus(50, step, "", "77", 0, 0, 0, "", null);
         FollowStatus.SourceStatus source = follow(state, true, 0, null).source();
-        one.follow = new FollowStatus(state, source, true, 7, 0, 0, problem, false, null, List.of(), last);
-        two.follow = new FollowStatus(state, source, false, 7, 0, 0, null, false, null, List.of(), last);
+        one.follow = new FollowStatus(state, source, true, 7, 0, 0, problem, false, null, List.of(), last, null, List.of());
+        two.follow = new FollowStatus(state, source, false, 7, 0, 0, null, false, null, List.of(), last, null, List.of());
         three.follow = two.follow;
     }
 
@@ -138,12 +139,11 @@ class CopyTroubleTest extends ThreeMembers {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     void anAlarmOfTheSourceIsAnOutageOnlyWhileWritesAreForwarded() {
         for (String state : List.of(FollowStatus.STANDBY, FollowStatus.FORWARDING)) {
             all(state, null);
             one.follow = new FollowStatus(state, one.follow.source(), true, 7, 0, 0, null, false, null,
-                    List.of(FollowStatus.SOURCE_ALARM + "NOSPACE; resolve it there"), null);
+                    List.of(), null, null, List.of(new Advice("the source is full", "resolve it there")));
             assertThat(severity()).isEqualTo(state.equals(FollowStatus.STANDBY) ? HealthCheck.Severity.OK : HealthCheck.Severity.CRITICAL);
         }
     }

@@ -76,7 +76,7 @@ final class MembershipStepsTest extends ThreeMembers {
     }
 
     @Test
-    void noIdIsGuessedForALeaderOfAnEarlierRelease() {
+    void noIdIsGuessedIfABundleLacksIt() {
         one.unusedId = 0;
         ends(3, 76, "data_missing");
         assertThat(diagnose().first().next()).contains("'raftctl members replace 3 NEW=http://peer3'", "never used");

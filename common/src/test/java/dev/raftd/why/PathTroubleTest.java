@@ -139,7 +139,7 @@ class PathTroubleTest extends ThreeMembers {
     }
 
     @Test
-    void theLinkOfAnEarlierReleaseHasNoMeasurements() throws IOException {
+    void theLinkInAnOldBundleHasNoMeasurements() throws IOException {
         Link link = ApiJson.lenient().readValue("{\"peer\":2,\"connectMillis\":7}", Link.class);
         assertThat(link.path()).isEqualTo(PathEvidence.UNKNOWN);
         assertThat(link.roundTripMillis()).isEqualTo(7);

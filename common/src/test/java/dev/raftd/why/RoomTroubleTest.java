@@ -111,7 +111,7 @@ final class RoomTroubleTest {
     }
 
     @Test
-    void theEvidenceOfAnOlderMemberLacksBothFields() throws IOException {
+    void theEvidenceInAnOldBundleLacksBothFields() throws IOException {
         Workload current = new Workload(IDLE, IDLE, 0, 0, null,
                 new ClientRoom(1, ClientRoom.MEMORY, 90, 100, new ClientRoom.Holder(CLIENT, 1, 2, 3)),
                 new EarlyCompaction(7, Capacity.INDEX, 1_000, true));

@@ -35,7 +35,7 @@ class WaitingMembersTest {
     }
 
     @Test
-    void theJsonOfEarlierReleasesGivesTheSameExplanation() throws Exception {
+    void anOldBundleGivesTheSameExplanation() throws Exception {
         String json = "{\"id\":2,\"url\":\"https://client2\",\"how\":\"TLS\",\"detail\":\"unknown authority; pass --cacert\"}";
         SilentMember member = ApiJson.lenient().readValue(json, SilentMember.class);
         assertThat(member.explanation())

@@ -1,7 +1,7 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.api.Advice;
 import dev.raftd.api.FollowStatus.SwitchStatus;
-import dev.raftd.api.OlderSentences;
 import dev.raftd.ctl.view.CopyReport;
 import dev.raftd.why.CauseCode;
 import java.time.Duration;
@@ -10,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Waits for the end of one request for a switch. Only checks under a leader may take any time, because they hash the store.
-@SuppressWarnings("deprecation") // deprecated only for other programs
 record SwitchWait(Invocation invocation, long request, boolean isDryRun, Duration maxPause) {
     /// The time for an election and for clearing the fence, in request timeouts.
     private static final int STALL_TIMEOUTS = 3;
@@ -69,7 +68,7 @@ record SwitchWait(Invocation invocation, long request, boolean isDryRun, Duratio
     }
 
     private static CommandException failure(String code, String outcome, SwitchStatus own) {
-        OlderSentences.Advice advice = OlderSentences.advice(own.detail());
+        Advice advice = Objects.requireNonNull(own.failure());
         return new CommandException(ExitCode.REFUSED, code, outcome + advice.fault(),
                 Objects.requireNonNullElse(advice.next(), "see 'raftctl follow status', and repeat the switch"));
     }
@@ -87,7 +86,7 @@ record SwitchWait(Invocation invocation, long request, boolean isDryRun, Duratio
         CauseCode fenced = CauseCode.SOURCE_FENCED;
         if (own != null && own.step().equals(SwitchStatus.UNDOING)) {
             return new CommandException(ExitCode.REFUSED, fenced.toString(),
-                    "the switch has failed, and the source may still be fenced: " + OlderSentences.advice(own.detail()).fault(),
+                    "the switch has failed, and the source may still be fenced: " + Objects.requireNonNull(own.failure()).fault(),
                     fenced.next());
         }
         // members that do not answer may have committed any later step

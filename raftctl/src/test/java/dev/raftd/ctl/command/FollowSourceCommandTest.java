@@ -34,11 +34,12 @@ class FollowSourceCommandTest {
     }
 
     private static FollowStatus leading(String state, String problem, VerifyResult verification) {
-        return new FollowStatus(state, SOURCE, true, 7, 2, 40, problem, false, verification, List.of("raise --quota"), null);
+        return new FollowStatus(state, SOURCE, true, 7, 2, 40, problem, false, verification, List.of("raise --quota"), null, null,
+                List.of());
     }
 
     private static FollowStatus following(String problem) {
-        return new FollowStatus(FollowStatus.STANDBY, SOURCE, false, 7, 0, 0, problem, false, null, List.of(), null);
+        return new FollowStatus(FollowStatus.STANDBY, SOURCE, false, 7, 0, 0, problem, false, null, List.of(), null, null, List.of());
     }
 
     private void answer(long id, long lead, FollowStatus follow) {

@@ -24,7 +24,7 @@ class FollowSwitchCommandTest {
     private static final String DRY_RUN = "/v1/follow/switch?dryRun=true&pauseMillis=3000";
     private static final String FINISH = "/v1/follow/finish";
     private static final FollowStatus.SourceStatus SOURCE = new FollowStatus.SourceStatus(List.of("http://source"), "c2", "3.5.30", 7, 0);
-    private static final SwitchStatus DONE = new SwitchStatus(60, SwitchStatus.DONE, "all equal", "77", 7, 85, 0, "");
+    private static final SwitchStatus DONE = new SwitchStatus(60, SwitchStatus.DONE, "all equal", "77", 7, 85, 0, "", null);
 
     private final FakeMember member = new FakeMember();
     private final Ctl ctl = Ctl.at(member.url());
@@ -35,7 +35,7 @@ class FollowSwitchCommandTest {
     }
 
     private static SwitchStatus step(long request, String step, String detail) {
-        return new SwitchStatus(request, step, detail, "77", 0, 0, 0, "");
+        return new SwitchStatus(request, step, detail, "77", 0, 0, 0, "", null);
     }
 
     private void reports(String state, SwitchStatus last) {
@@ -44,7 +44,7 @@ class FollowSwitchCommandTest {
 
     private void reports(String state, SwitchStatus last, boolean leads, String problem) {
         List<String> warnings = state.equals(FollowStatus.SWITCHED) ? List.of() : List.of("raise --quota");
-        FollowStatus follow = new FollowStatus(state, SOURCE, leads, 7, 0, 0, problem, false, null, warnings, last);
+        FollowStatus follow = new FollowStatus(state, SOURCE, leads, 7, 0, 0, problem, false, null, warnings, last, null, List.of());
         StatusResponse s = Samples.status(1, leads ? 1 : 0, 120, 120);
         StatusResponse status = new StatusResponse(s.self(), s.raft(), s.log(), s.config(), s.peers(), s.store(), s.disk(), s.alarms(),
                 s.readySeq(), s.uptimeMillis(), s.activity(), s.format(), s.capacity(), null, follow);
@@ -179,7 +179,8 @@ class FollowSwitchCommandTest {
 
     @Test
     void statusShowsStrayWritesAndTheNextStep() {
-        reports(FollowStatus.SWITCHED, new SwitchStatus(60, SwitchStatus.DONE, "", "77", 7, 85, 9, "\"a\""), true, "the fence was lifted");
+        reports(FollowStatus.SWITCHED, new SwitchStatus(60, SwitchStatus.DONE, "", "77", 7, 85, 9, "\"a\"", null), true,
+                "the fence was lifted");
         Run run = ctl.run("follow", "status");
         assertThat(run.status()).isEqualTo(1);
         assertThat(run.out()).doesNotContain("lag ", "last contact").contains("""

@@ -1,6 +1,7 @@
 package dev.raftd.server.follow;
 
 import dev.raftd.api.FollowStatus;
+import dev.raftd.api.StoredTexts;
 import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
@@ -119,10 +120,12 @@ public final class CopyDriver {
         FollowStatus.SourceStatus source = new FollowStatus.SourceStatus(
                 follow.phase() == FollowState.Phase.PROMOTED ? follow.contact().urls() : urls(),
                 HexFormat.of().toHexDigits(follow.contact().clusterId()), monitor.version(), sourceRevision, monitor.contactMillis());
+        String problem = problem(follow);
         return new FollowStatus(lowerCase(follow.phase()), source, leads, store.revision(),
-                measures ? sourceRevision - store.revision() : 0, measures ? lag.lagMillis() : 0, problem(follow),
+                measures ? sourceRevision - store.revision() : 0, measures ? lag.lagMillis() : 0, problem,
                 follow.isVerifying(), result(follow.verification()), measures ? warnings(store, follow) : List.of(),
-                progress(follow.attempt()));
+                progress(follow.attempt()), problem == null ? null : StoredTexts.advice(problem),
+                measures ? polls.sourceAlarms() : List.of());
     }
 
     private static long lastRevision(@Nullable SwitchAttempt attempt) {
@@ -134,11 +137,13 @@ public final class CopyDriver {
             return null;
         }
         SwitchAttempt.Takeover takeover = attempt.takeover();
-        return new FollowStatus.SwitchStatus(attempt.request(), lowerCase(attempt.step()), attempt.detail(),
+        String step = lowerCase(attempt.step());
+        return new FollowStatus.SwitchStatus(attempt.request(), step, attempt.detail(),
                 Long.toUnsignedString(attempt.fence()), takeover.revision(), takeover.pauseMillis(), takeover.strayRevision(),
-                takeover.strayKeys());
+                takeover.strayKeys(), FollowStatus.SwitchStatus.hasFailed(step) ? StoredTexts.advice(attempt.detail()) : null);
     }
 
+    /// Has the form `FAULT; NEXT`, because the log stores such a text if it stops the copy or fails a switch.
     private @Nullable String problem(FollowState follow) {
         String refusal = lockout.refusal();
         if (refusal != null) {

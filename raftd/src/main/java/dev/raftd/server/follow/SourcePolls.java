@@ -1,5 +1,6 @@
 package dev.raftd.server.follow;
 
+import dev.raftd.api.Advice;
 import dev.raftd.server.follow.CopyContext.NotApplied;
 import dev.raftd.server.follow.SourcePoll.Rest;
 import dev.raftd.server.kv.FollowCommand;
@@ -33,6 +34,7 @@ final class SourcePolls {
     /// Kept, so that a failed commit does not hash the source again.
     private FollowState.@Nullable Verification last;
     private volatile List<String> warnings = List.of();
+    private volatile List<Advice> sourceAlarms = List.of();
     private long quotaBytes;
     /// The connection on which the quota was read.
     private @Nullable SourceMember quotaMember;
@@ -57,6 +59,10 @@ final class SourcePolls {
     /// What the source's facts say about a switch.
     List<String> warnings() {
         return warnings;
+    }
+
+    List<Advice> sourceAlarms() {
+        return sourceAlarms;
     }
 
     /// Returns the pause before the next call.
@@ -120,6 +126,7 @@ final class SourcePolls {
             quotaMember = member;
             quotaDueMillis = context.clock().now() + QUOTA_MILLIS;
         }
+        sourceAlarms = SwitchWarnings.sourceAlarms(facts, context.follow().attempt());
         warnings = SwitchWarnings.ofSource(facts, quotaBytes, member.voters().size(), context);
     }
 }

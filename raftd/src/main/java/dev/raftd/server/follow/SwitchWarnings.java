@@ -1,7 +1,7 @@
 package dev.raftd.server.follow;
 
 import dev.raftd.ByteSizes;
-import dev.raftd.api.FollowStatus;
+import dev.raftd.api.Advice;
 import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.SwitchAttempt;
@@ -44,7 +44,6 @@ final class SwitchWarnings {
         return limit > 0 && bytes >= FILL_MAX * StoreState.fullBytes(limit);
     }
 
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     static List<String> ofSource(SourceMember.Facts facts, long sourceQuota, int voters, CopyContext copy) {
         List<String> warnings = new ArrayList<>();
         if (copy.host().voters() < voters) {
@@ -59,14 +58,19 @@ final class SwitchWarnings {
         if (!copy.settings().limits().hasTls() && copy.urls().stream().anyMatch(url -> url.startsWith("https:"))) {
             warnings.add("the source uses TLS, but this member serves its clients without; add --cert-file and --key-file, and use https");
         }
-        alarms(facts, copy.follow().attempt())
-                .forEach(alarm -> warnings.add(FollowStatus.SOURCE_ALARM + alarm + ", which is not copied; " + ALARM_NEXT));
+        sourceAlarms(facts, copy.follow().attempt()).forEach(alarm -> warnings.add(alarm.fault() + "; " + alarm.next()));
         Optional.ofNullable(facts.versionWarning()).ifPresent(warnings::add);
         if (facts.version().startsWith("3.4.")) {
             warnings.add("etcd 3.4 does not report changes of users and roles; run 'raftctl follow verify' to copy them, "
                     + "change none during the switch, and enable authentication only afterwards");
         }
         return warnings;
+    }
+
+    /// raftctl 0.6.0 finds these among the warnings by their first five words.
+    static List<Advice> sourceAlarms(SourceMember.Facts facts, @Nullable SwitchAttempt attempt) {
+        return alarms(facts, attempt).stream()
+                .map(alarm -> new Advice("the source has the alarm " + alarm + ", which is not copied", ALARM_NEXT)).toList();
     }
 
     /// The source's alarms, without the fences of this copy.

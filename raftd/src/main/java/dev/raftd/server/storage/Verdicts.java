@@ -1,6 +1,5 @@
 package dev.raftd.server.storage;
 
-import dev.raftd.api.OlderSentences;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Stores the faults of this member's data that only other processes can reveal, so that a restart does not forget them. Thread-safe.
 ///
-/// A verdict holds iff its file exists, with one exception for release 0.5.0. So a torn or unreadable file still counts. The files are in `wal/`,
+/// A verdict holds iff its file exists, except for [#NO_VERDICT]. So a torn or unreadable file still counts. The files are in `wal/`,
 /// because every release moves or deletes all of that directory when it replaces the data, even a release that does not know them.
 public final class Verdicts {
     /// What is wrong with the data.
@@ -30,6 +29,8 @@ public final class Verdicts {
     }
 
     private static final Pattern READABLE = Pattern.compile("[ -~]{1,2000}");
+    /// Release 0.5.0 stored this as a verdict on the store after a single handshake, although nothing was wrong with the store.
+    private static final Pattern NO_VERDICT = Pattern.compile("member \\S+ has founded a second cluster: .*");
 
     private final Disk wal;
     private final SpaceReserve reserve;
@@ -68,7 +69,6 @@ public final class Verdicts {
     /// The text of a verdict, or a general one if the file is unreadable; null if there is no such verdict.
     ///
     /// @throws StorageException if the directory cannot be listed
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     public @Nullable String read(Kind kind) {
         if (!exists(kind.file)) {
             return null;
@@ -78,7 +78,7 @@ public final class Verdicts {
             if (text == null || !READABLE.matcher(text).matches()) {
                 return describe(kind);
             }
-            return OlderSentences.isFoundedTwice(text) ? null : text;
+            return NO_VERDICT.matcher(text).matches() ? null : text;
         } catch (StorageException e) {
             return describe(kind);
         }

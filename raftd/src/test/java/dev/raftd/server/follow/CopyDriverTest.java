@@ -3,6 +3,7 @@ package dev.raftd.server.follow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.raftd.api.Advice;
 import dev.raftd.api.FollowStatus;
 import dev.raftd.server.follow.SourceException.SourceFault;
 import dev.raftd.server.kv.Command;
@@ -183,5 +184,7 @@ final class CopyDriverTest extends ScriptedCopy {
                 warning -> assertThat(warning).contains("3 puts", "--max-txn-ops"),
                 warning -> assertThat(warning).contains("3 voters", "has 1"), warning -> assertThat(warning).contains("may grow to 2 GiB"),
                 warning -> assertThat(warning).contains("uses TLS"), warning -> assertThat(warning).contains("NOSPACE"));
+        assertThat(driver.status().sourceAlarms())
+                .containsExactly(new Advice("the source has the alarm NOSPACE, which is not copied", SwitchWarnings.ALARM_NEXT));
     }
 }

@@ -2,6 +2,7 @@ package dev.raftd.server.follow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.Advice;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.FollowStatus;
@@ -60,6 +61,8 @@ final class SwitchStepsTest extends ScriptedCopy {
     @Test
     void clientsThatCannotBeCheckedPreventASwitch() {
         assertThat(dryRun(true)).startsWith("refused: the source has the alarm NOSPACE");
+        assertThat(driver.status().lastSwitch().failure())
+                .isEqualTo(new Advice("the source has the alarm NOSPACE", SwitchWarnings.ALARM_NEXT));
         hasSpaceAlarm = false;
         assertThat(dryRun(false)).contains("refused: ", "no URL in --follow leads to its member 3", "--skip-client-check");
         closed = "https://replaced";

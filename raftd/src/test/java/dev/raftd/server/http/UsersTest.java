@@ -291,7 +291,7 @@ final class UsersTest extends UsersServerTest {
     void onlyRootSeesTheKeysThatAFencedSourceHasChanged() throws IOException {
         FollowStatus.SourceStatus source = new FollowStatus.SourceStatus(List.of("http://a:1"), "1", null, 3, 0);
         requests.follow = new FollowStatus(FollowStatus.SWITCHED, source, true, 2, 0, 0, null, false, null, List.of(),
-                new FollowStatus.SwitchStatus(5, FollowStatus.SwitchStatus.DONE, "", "1", 2, 40, 3, "secret"));
+                new FollowStatus.SwitchStatus(5, FollowStatus.SwitchStatus.DONE, "", "1", 2, 40, 3, "secret", null), null, List.of());
 
         for (String path : List.of("/v1/status", "/v1/why", "/v1/overview")) {
             assertThat(as(root, "GET " + path).body()).as(path).contains("\"strayKeys\":\"secret\"");

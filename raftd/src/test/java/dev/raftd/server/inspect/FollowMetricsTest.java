@@ -15,7 +15,8 @@ class FollowMetricsTest {
     private static List<String> samples(String state, boolean leading, String problem) throws IOException {
         FollowStatus.SourceStatus source = new FollowStatus.SourceStatus(List.of("http://source"), "c2", null, 9, 0);
         PrometheusRegistry registry = new PrometheusRegistry();
-        FollowMetrics.register(() -> new FollowStatus(state, source, leading, 7, 2, 1_500, problem, false, null, List.of(), null),
+        FollowMetrics.register(
+                () -> new FollowStatus(state, source, leading, 7, 2, 1_500, problem, false, null, List.of(), null, null, List.of()),
                 registry);
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         PrometheusTextFormatWriter.create().write(text, registry.scrape());

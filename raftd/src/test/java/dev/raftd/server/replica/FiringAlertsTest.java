@@ -281,7 +281,8 @@ class FiringAlertsTest {
 
     private static void follow(Site site, String state, long lagMillis, @Nullable String problem) {
         FollowStatus.SourceStatus source = new FollowStatus.SourceStatus(List.of("http://source"), "c2", null, 9, 0);
-        FollowMetrics.register(() -> new FollowStatus(state, source, true, 7, 2, lagMillis, problem, false, null, List.of(), null),
+        FollowMetrics.register(
+                () -> new FollowStatus(state, source, true, 7, 2, lagMillis, problem, false, null, List.of(), null, null, List.of()),
                 site.registry);
     }
 
