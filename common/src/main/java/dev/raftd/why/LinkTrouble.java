@@ -198,7 +198,8 @@ final class LinkTrouble {
                         line);
             case "receiver_lost_data" -> Cause.of(CauseCode.LOST_DATA, link.peer(), name + " has lost data", line);
             case "unsupported_release" -> new Cause(CauseCode.HANDSHAKE_REFUSED, link.peer(),
-                    name + " runs a release before 0.6.0, which allows no rolling upgrade", UPGRADE_ALL, List.of(line), 0);
+                    name + " runs a release before 0.6.0, which allows no rolling upgrade", UPGRADE_ALL,
+                    List.of(MemberIds.member(observer.id()) + " rejects the handshakes of " + name + " at " + link.url()), 0);
             case "malformed", "wrong_version" -> new Cause(CauseCode.HANDSHAKE_REFUSED, link.peer(),
                     name + " rejects the connection: " + link.cause() + "; it seems to run an incompatible release",
                     "compare the members' releases; if one is before 0.6.0, " + UPGRADE_ALL, List.of(line), 0);

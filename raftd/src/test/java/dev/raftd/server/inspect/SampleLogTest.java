@@ -51,7 +51,7 @@ class SampleLogTest {
     }
 
     @Test
-    void samplesOfAnEarlierReleaseAreRestored() {
+    void samplesWithoutTheActivityAreRestored() {
         SampleLog log = new SampleLog(new LogProgress(), new Counters());
         assertThat(log.records().restore("{\"atMillis\":5,\"syncMillis\":2,\"links\":[]}\n")).isTrue();
         assertThat(log.since(0)).containsExactly(new LoadSample(5, 2, List.of(), null));
