@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.raftd.MemberIds;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Problem.Denial;
+import dev.raftd.api.Problem.DeniedKeys;
 import dev.raftd.api.TxnRequest.TxnCondition;
 import dev.raftd.ctl.client.KvOperation.DeleteKeys;
 import dev.raftd.ctl.client.KvOperation.GetKeys;
@@ -14,8 +16,11 @@ import dev.raftd.ctl.client.KvOperation.KeyOrder;
 import dev.raftd.ctl.client.KvOperation.PutKey;
 import dev.raftd.raft.Describe;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Sends requests to the members' JSON gateway of etcd's API, for options that raftd's own API lacks and for etcdctl's output format.
 /// Responses are in protobuf's JSON format. The gateway cannot recognize a retry, so a write is sent only once.
@@ -62,37 +67,60 @@ public final class EtcdGateway {
             return cluster.gateway("kv/txn", request, true);
         } catch (RequestException e) {
             throw naming(e,
-                    Stream.concat(transaction.conditions().stream().map(each -> "READ on key " + Describe.quoted(each.key().array())),
+                    Stream.concat(transaction.conditions().stream().map(each -> Need.of("READ", single(each.key()))),
                             Stream.concat(transaction.then().stream(), transaction.otherwise().stream()).flatMap(EtcdGateway::needs)));
         }
     }
 
-    /// etcd's refusal does not say what is missing. This adds the permissions that the request needs, in the words of raftd's own API.
-    private static RequestException naming(RequestException e, Stream<String> needs) {
+    /// A permission that a request needs, in the words of raftd's own API.
+    ///
+    /// @param keys null unless a command can name them
+    private record Need(String text, @Nullable DeniedKeys keys) {
+        static Need of(String access, KeySpan keys) {
+            String start = Describe.quoted(keys.start().array());
+            boolean isOpen = keys.end().equals(KeySpan.from(keys.key()).end());
+            String range = "range " + start + ".." + (isOpen ? "" : Describe.quoted(keys.end().array()));
+            String key = plain(keys.key());
+            String end = isOpen ? "" : plain(keys.end());
+            DeniedKeys denied = key == null || end == null
+                    ? null
+                    : new DeniedKeys(access.toLowerCase(Locale.ROOT), key, keys.isSingleKey() ? null : end);
+            return new Need(access + " on " + (keys.isSingleKey() ? "key " + start : range), denied);
+        }
+
+        /// Null if the key is long, or needs escapes.
+        private static @Nullable String plain(Bytes key) {
+            return Describe.quoted(key.array()).equals('"' + key.asUtf8() + '"') ? key.asUtf8() : null;
+        }
+    }
+
+    /// etcd's refusal does not say what is missing. This adds the permissions that the request needs.
+    private static RequestException naming(RequestException e, Stream<Need> needs) {
         if (!e.is(ErrorCode.PERMISSION_DENIED)) {
             return e;
         }
-        List<String> all = needs.distinct().toList();
-        return e.reworded("the user lacks " + (all.size() > 1 ? "at least one of: " : "") + String.join(", ", all), e.problem().next());
+        List<Need> all = needs.distinct().toList();
+        String texts = all.stream().map(Need::text).collect(Collectors.joining(", "));
+        RequestException named = e.reworded("the user lacks " + (all.size() > 1 ? "at least one of: " : "") + texts, e.problem().next());
+        return all.size() == 1 ? named.withDenial(new Denial(null, false, false, all.getFirst().keys())) : named;
     }
 
-    private static Stream<String> needs(KvOperation operation) {
+    private static Stream<Need> needs(KvOperation operation) {
         return switch (operation) {
-            case GetKeys get -> Stream.of("READ on " + describe(get.keys()));
-            case DeleteKeys delete -> needsOfWrite(describe(delete.keys()), delete.previous());
-            case PutKey put -> Stream.concat(needsOfWrite("key " + Describe.quoted(put.key().array()), put.previous()),
-                    Stream.ofNullable(put.lease() == 0 ? null : "WRITE on every key of lease " + Long.toHexString(put.lease())));
+            case GetKeys get -> Stream.of(Need.of("READ", get.keys()));
+            case DeleteKeys delete -> needsOfWrite(delete.keys(), delete.previous());
+            case PutKey put -> Stream.concat(needsOfWrite(single(put.key()), put.previous()),
+                    Stream.ofNullable(
+                            put.lease() == 0 ? null : new Need("WRITE on every key of lease " + Long.toHexString(put.lease()), null)));
         };
     }
 
-    private static Stream<String> needsOfWrite(String keys, boolean returnsPrevious) {
-        return returnsPrevious ? Stream.of("WRITE on " + keys, "READ on " + keys) : Stream.of("WRITE on " + keys);
+    private static Stream<Need> needsOfWrite(KeySpan keys, boolean returnsPrevious) {
+        return returnsPrevious ? Stream.of(Need.of("WRITE", keys), Need.of("READ", keys)) : Stream.of(Need.of("WRITE", keys));
     }
 
-    private static String describe(KeySpan keys) {
-        String start = Describe.quoted(keys.start().array());
-        boolean isOpen = keys.end().equals(KeySpan.from(keys.key()).end());
-        return keys.isSingleKey() ? "key " + start : "range " + start + ".." + (isOpen ? "" : Describe.quoted(keys.end().array()));
+    private static KeySpan single(Bytes key) {
+        return KeySpan.between(key, Bytes.EMPTY);
     }
 
     public ObjectNode grantLease(long ttlSeconds) throws RequestException {

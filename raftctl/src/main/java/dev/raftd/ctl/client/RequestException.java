@@ -92,9 +92,11 @@ public final class RequestException extends Exception {
         Problem.Denial denial = problem.denial();
         return denial == null || denial.keys() == null
                 ? this
-                : new RequestException(kind, new Problem(problem.kind(), problem.status(), problem.code(), problem.detail(),
-                        problem.outcome(), problem.next(), problem.requestId(),
-                        new Problem.Denial(denial.user(), denial.unknownUser(), denial.needsRoot(), keys)));
+                : withDenial(new Problem.Denial(denial.user(), denial.unknownUser(), denial.needsRoot(), keys));
+    }
+
+    RequestException withDenial(Problem.Denial denial) {
+        return new RequestException(kind, problem.withDenial(denial));
     }
 
     public boolean is(ErrorCode code) {
