@@ -98,7 +98,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule coreIsDeterministic = noClasses()
             .that(resideInAnyPackage("dev.raftd.raftpb", "dev.raftd.quorum", "dev.raftd.tracker", "dev.raftd.confchange", CORE,
-                    SERVER + ".kv", SERVER + ".mvcc"))
+                    SERVER + ".kv", SERVER + ".mvcc", SERVER + ".legacy"))
             .should().dependOnClassesThat(resideInAnyPackage("java.util.concurrent..", "java.nio.file..", "java.nio.channels..",
                     "java.net..", "java.time..", "java.util.logging..", "java.util.random..", "org.slf4j.."))
             .orShould().dependOnClassesThat().haveFullyQualifiedName("java.util.Random")
@@ -111,7 +111,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule coreUsesNoHashMaps = noClasses()
             .that(resideInAnyPackage("dev.raftd.raftpb", "dev.raftd.quorum", "dev.raftd.tracker", "dev.raftd.confchange", CORE,
-                    SERVER + ".kv", SERVER + ".mvcc"))
+                    SERVER + ".kv", SERVER + ".mvcc", SERVER + ".legacy"))
             .should().dependOnClassesThat().haveFullyQualifiedName("java.util.HashMap")
             .orShould().dependOnClassesThat().haveFullyQualifiedName("java.util.HashSet")
             .because("the output must not depend on the iteration order of a hash map");
@@ -122,7 +122,8 @@ final class ArchitectureTest {
             .because("the simulation runs the same storage engine as production");
 
     @ArchTest
-    static final ArchRule storeIsPure = onlyDependOn(SERVER + ".kv", SERVER + ".kv", SERVER + ".mvcc", CORE, "dev.raftd.raftpb",
+    static final ArchRule storeIsPure = onlyDependOn(SERVER + ".kv", SERVER + ".kv", SERVER + ".mvcc", SERVER + ".legacy", CORE,
+            "dev.raftd.raftpb",
             "dev.raftd.api", "dev.raftd.confchange",
             "com.google.protobuf..", "org.pcollections..").because("all members must compute the same store from the same log");
 

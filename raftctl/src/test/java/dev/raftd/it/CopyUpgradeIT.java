@@ -1,13 +1,14 @@
 package dev.raftd.it;
 
+import dev.raftd.server.kv.FormatLevel;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.api.FollowStatus;
 import dev.raftd.api.Paths;
-import dev.raftd.server.process.ExitStatus;
 import java.io.IOException;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,12 +18,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// A copy that was written at format level 6 stays there until it forwards, which needs all its members.
+/// Copies that were written at format level 6, where tombstones count.
 @Tag("full")
 @Tag("soak-releases")
 @Timeout(900)
 final class CopyUpgradeIT extends ArchivedMembers {
-    private static final String LEVEL_SIX_RELEASE = "7c9e4261";
+    private static final String RELEASE = "5376a700";
+    private static final String INDEX_LIMIT = "--index-limit=1MiB";
     private static final String PEERS = "--peers=1=http://127.0.0.1:24011,2=http://127.0.0.1:24021,3=http://127.0.0.1:24031";
 
     private Path data() {
@@ -44,50 +46,80 @@ final class CopyUpgradeIT extends ArchivedMembers {
 
     @Test
     @Tag("gate")
-    void aStandbyOpensAndKeepsCopying() throws Exception {
+    void aStandbyOpensKeepsCopyingAndForwardsWhileAMemberIsDown() throws Exception {
         Member source = startSource();
-        List<Member> copies = List.of(startCopy(Dist.HOME, 1), startCopy(Dist.HOME, 2), startCopy(Dist.HOME, 3));
+        List<Member> copies = List.of(startCopy(Dist.HOME, 1), startCopy(Dist.HOME, 2));
         assertThat(source.put("upgraded", "1", "1").statusCode()).isEqualTo(200);
-        assertStandbyAtLevelSix(copies);
-    }
+        assertStandby(copies, FormatLevel.WRITTEN_MIN);
 
-    @Test
-    void aStandbyRisesToLevelSevenOnlyWhenAllMembersSupportIt() throws Exception {
-        Member source = startSource();
-        Member first = startCopy(Dist.HOME, 1);
-        Member second = startCopy(Dist.HOME, 2);
-        assertThat(source.put("upgraded", "1", "1").statusCode()).isEqualTo(200);
-        assertRefused(List.of(first, second), " is not running");
-
-        Member third = startCopy(Dist.HOME, 3, "--max-format-level=6");
-        assertRefused(List.of(first, second, third), " supports only level 6");
-
-        third.stop();
-        List<Member> copies = List.of(first, second, startCopy(Dist.HOME, 3));
-        assertStandbyAtLevelSix(copies);
-        RealCluster.await("forwarding", () -> first.post(Paths.FOLLOW_FORWARD, "").statusCode() == 200, first::output);
-        for (Member copy : copies) {
-            RealCluster.await("level 7", () -> copy.status().format().level() == 7 && identity(copy).endsWith("format 6"), copy::output);
-            assertThat(copy.status().follow().state()).isEqualTo(FollowStatus.FORWARDING);
-        }
-        assertThat(second.put("forwarded", "1", "2").body()).contains("not_repeatable");
-        assertThat(second.delete("/v1/kv/imported").statusCode()).isEqualTo(200);
+        Member first = copies.getFirst();
+        assertThat(first.post(Paths.FOLLOW_FORWARD, "").statusCode()).isEqualTo(200);
+        assertThat(first.delete("/v1/kv/imported").statusCode()).isEqualTo(200);
         assertThat(source.get("/v1/kv/imported").statusCode()).isEqualTo(404);
     }
 
     @Test
+    @Tag("gate")
+    void tombstonesFillNeitherARunningCopyNorANewOne() throws Exception {
+        Member source = startSmallSource();
+        Member running = startSmallCopy(Dist.HOME, 1, source);
+        deleteMostOfTheStore(source);
+        awaitLastKey(running);
+        assertThat(running.status().follow().warnings()).noneMatch(warning -> warning.contains("index"));
+        awaitLastKey(startSmallCopy(Dist.HOME, 2, source));
+    }
+
+    @Test
+    void theUpgradeEndsTheStallOfACopyThatTombstonesHaveFilled() throws Exception {
+        Member source = startSmallSource();
+        Member stalled = startSmallCopy(Dist.release(RELEASE), 1, source);
+        deleteMostOfTheStore(source);
+        RealCluster.await("the stall", () -> stalled.get("/v1/status").body().contains("has reached its limit"), stalled::output);
+        assertThat(stalled.stop()).isZero();
+        awaitLastKey(startSmallCopy(Dist.HOME, 1, source));
+    }
+
+    private Member startSmallSource() throws IOException {
+        start(1, dir.resolve("source"), 24_000, 24_001, INDEX_LIMIT, "--peers=1=http://127.0.0.1:24001");
+        awaitHealthy(members.getLast());
+        return members.getLast();
+    }
+
+    private Member startSmallCopy(Path dist, int number, Member source) throws IOException {
+        start(dist, 1, dir.resolve("copy" + number), 24_000 + 10 * number, 24_001 + 10 * number, INDEX_LIMIT,
+                "--peers=1=http://127.0.0.1:" + (24_001 + 10 * number), "--follow", source.clientUrl);
+        awaitHealthy(members.getLast());
+        return members.getLast();
+    }
+
+    /// Fills 60 % of the index, deletes these keys, and puts one more.
+    private static void deleteMostOfTheStore(Member source) throws IOException, InterruptedException {
+        for (int batch = 0; batch < 6; batch++) {
+            String puts = IntStream.range(100 * batch, 100 * batch + 100)
+                    .mapToObj(i -> "{\"put\":\"" + "k".repeat(900) + i + "\",\"value\":\"\"}").collect(Collectors.joining(","));
+            assertThat(source.post("/v1/txn", "{\"then\":[" + puts + "]}").statusCode()).isEqualTo(200);
+        }
+        run("raftctl", "-e", source.clientUrl, "del", "--prefix", "k");
+        assertThat(source.put("last", "1", "1").statusCode()).isEqualTo(200);
+    }
+
+    private static void awaitLastKey(Member copy) {
+        RealCluster.await("the last key", () -> copy.get("/v1/kv/last").statusCode() == 200, copy::output);
+    }
+
+    @Test
     void aRunningCopyIsUpgradedMemberByMemberAndThenSwitches() throws Exception {
-        Path old = Dist.release(LEVEL_SIX_RELEASE);
+        Path old = Dist.release(RELEASE);
         Member source = startSource();
         List<Member> copies = new ArrayList<>(List.of(startCopy(old, 1), startCopy(old, 2), startCopy(old, 3)));
         assertThat(source.put("upgraded", "1", "1").statusCode()).isEqualTo(200);
-        assertStandbyAtLevelSix(copies);
+        assertStandby(copies, FormatLevel.FOLLOW);
 
         replace(copies, 1, Dist.HOME, source);
         replace(copies, 2, Dist.HOME, source);
         for (Member leader : List.of(copies.getLast(), copies.getFirst())) {
             lead(leader, copies);
-            assertUpgradeIsPending(copies.subList(0, 2), " supports only level 6");
+            assertCopied(copies, source, "led by " + leader.id);
         }
         replace(copies, 3, Dist.HOME, source);
         replace(copies, 1, old, source);
@@ -100,19 +132,19 @@ final class CopyUpgradeIT extends ArchivedMembers {
         assertThat(source.put("fenced", "1", "3").body()).contains("corrupt");
 
         assertThat(first.stop()).isZero();
-        Member refused = startCopy(old, 1);
-        assertThat(refused.awaitExit()).isEqualTo(ExitStatus.OTHER_IDENTITY);
-        assertThat(refused.output()).contains("newer_format", "has format version 6, but this raftd supports version 5");
-        assertThat(keys(startCopy(Dist.HOME, 1))).containsExactly("copied", "imported", "switched", "upgraded");
+        assertThat(keys(startCopy(old, 1))).containsExactly("copied", "imported", "switched", "upgraded");
     }
 
-    /// Restarts a member with another build, and writes to the source meanwhile.
+    /// Restarts a member with another build.
     private void replace(List<Member> copies, int id, Path dist, Member source) throws IOException, InterruptedException {
         assertThat(copies.get(id - 1).stop()).isZero();
-        String value = "before start " + members.size();
-        assertThat(source.put("upgraded", value, value).statusCode()).isEqualTo(200);
         copies.set(id - 1, startCopy(dist, id));
-        assertStandbyAtLevelSix(copies);
+        assertCopied(copies, source, "after start " + members.size());
+    }
+
+    private void assertCopied(List<Member> copies, Member source, String value) throws IOException, InterruptedException {
+        assertThat(source.put("upgraded", value, value).statusCode()).isEqualTo(200);
+        assertStandby(copies, FormatLevel.WRITTEN_MIN);
         for (Member copy : copies) {
             assertThat(copy.awaitRead("/v1/kv?prefix=upgraded", JsonNode.class).findValuesAsText("value")).containsExactly(value);
         }
@@ -126,37 +158,18 @@ final class CopyUpgradeIT extends ArchivedMembers {
         }
     }
 
-    private void assertRefused(List<Member> copies, String reason) throws IOException, InterruptedException {
-        assertStandbyAtLevelSix(copies);
-        assertUpgradeIsPending(copies, reason);
-        assertStandbyAtLevelSix(copies);
-    }
-
-    private static void assertUpgradeIsPending(List<Member> copies, String reason) throws IOException, InterruptedException {
-        for (Member copy : copies) {
-            for (String path : List.of(Paths.FOLLOW_FORWARD, Paths.FOLLOW_SWITCH, Paths.FOLLOW_SWITCH + "?dryRun=true")) {
-                HttpResponse<String> response = copy.post(path, "");
-                JsonNode problem = Member.JSON.readTree(response.body());
-                assertThat(problem.path("code").asText()).as(response.body()).isEqualTo("upgrade_pending");
-                assertThat(problem.path("outcome").asText()).isEqualTo("not-applied");
-                assertThat(problem.path("detail").asText()).startsWith("forwarding or a switch needs format level 7 on all members, but ")
-                        .endsWith(reason);
-            }
-        }
-    }
-
     private static List<String> keys(Member copy) throws IOException {
         copy.awaitStartOrExit();
         return copy.awaitRead("/v1/kv?prefix=", JsonNode.class).findValuesAsText("key");
     }
 
-    private void assertStandbyAtLevelSix(List<Member> copies) throws IOException, InterruptedException {
+    private void assertStandby(List<Member> copies, int level) throws IOException, InterruptedException {
         for (Member copy : copies) {
             assertThat(keys(copy)).containsExactly("copied", "imported", "upgraded");
             assertThat(copy.status().follow().state()).isEqualTo(FollowStatus.STANDBY);
             assertThat(copy.status().follow().lastSwitch()).isNull();
-            assertThat(copy.status().format().level()).isEqualTo(6);
-            assertThat(identity(copy)).endsWith("format 5");
+            RealCluster.await("level " + level,
+                    () -> copy.status().format().level() == level && identity(copy).endsWith("format " + (level - 1)), copy::output);
         }
     }
 

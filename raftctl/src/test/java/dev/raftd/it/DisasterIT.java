@@ -4,7 +4,6 @@ import static dev.raftd.it.DisasterCluster.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.it.DisasterCluster.Launcher;
-import dev.raftd.server.kv.FormatLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +37,6 @@ class DisasterIT {
         cluster = new DisasterCluster(dir, launcher, hasSelfRepair);
         cluster.start(ALL);
         cluster.assertComplete();
-        cluster.await("the timeline", () -> cluster.member(1).status().format().level() >= FormatLevel.TIMELINES);
         cluster.write(1, 10);
         cluster.awaitArchived();
     }

@@ -22,7 +22,7 @@ public final class Dist {
 
     private Dist() {}
 
-    /// The distribution of an earlier release. Skips the test if it is not built.
+    /// The distribution of a release. Skips the test if it is not built.
     public static Path release(String commit) {
         Path dist = Path.of(System.getProperty("releases.dir", ""), commit, "target/dist");
         assumeTrue(Files.isDirectory(dist), "release " + commit + " is not built; run .ci/build-release " + commit);

@@ -79,7 +79,6 @@ final class EtcdCommandIT {
             second.start();
             for (Member member : members) {
                 awaitReady(member, 1);
-                RealCluster.await("the format level", () -> member.metric("raftd_format_level") > 2, member::output);
             }
             for (Member member : members) {
                 assertThat(member.post("/v3/kv/put", "{\"key\":\"aw==\",\"value\":\"" + value + "\"}").body()).contains("revision");

@@ -26,11 +26,9 @@ final class LimitIT {
             Member leader = cluster.awaitLeader();
             Member follower = cluster.members().stream().filter(member -> !member.equals(leader)).findFirst().orElseThrow();
             assertThat(leader.put("jobs-a", "v".repeat(700), "a").statusCode()).isEqualTo(200);
-            assertThat(leader.status().format().level()).isLessThan(4);
 
             Dist.Result set = limit(follower, "set --prefix jobs- --bytes 1KiB");
             assertThat(set.out()).as(set.err()).containsPattern("jobs- +- +- +1 KiB +794 B");
-            assertThat(leader.status().format().level()).isEqualTo(4);
             for (Member member : cluster.members()) {
                 assertThat(member.put("jobs-b", "v".repeat(700), "b" + member.clientPort()).body()).contains("quota_exceeded",
                         "1024 bytes");

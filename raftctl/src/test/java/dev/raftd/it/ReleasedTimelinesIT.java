@@ -1,5 +1,6 @@
 package dev.raftd.it;
 
+import dev.raftd.server.kv.FormatLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -51,7 +52,7 @@ final class ReleasedTimelinesIT extends ArchivedMembers {
         for (int id = 1; id <= 3; id++) {
             start(id, data.resolve("timelines/" + id), 25_600 + 10 * id, 25_601 + 10 * id, "--backup-to", file("timelines/archive"));
         }
-        assertOpen("timelines", 5);
+        assertOpen("timelines");
         assertArchiveContinues("timelines");
 
         Member earlier = createCluster("restore", file("timelines/archive"), "--timeline", firstTimeline, "--to-revision",
@@ -62,7 +63,7 @@ final class ReleasedTimelinesIT extends ArchivedMembers {
     @Test
     void theSwitchedCopyOpensWholeAndAcceptsWrites() throws Exception {
         start(1, data.resolve("switched/1"), 25_660, 25_661, "--backup-to", file("switched/archive"));
-        assertOpen("switched", 7);
+        assertOpen("switched");
         assertThat(members.getFirst().status().follow().state()).isEqualTo(FollowStatus.PROMOTED);
         assertArchiveContinues("switched");
     }
@@ -73,11 +74,11 @@ final class ReleasedTimelinesIT extends ArchivedMembers {
         assertThat(values(createCluster("restore", file(cluster + "/" + source)))).isEqualTo(expected.get(cluster).get("keys"));
     }
 
-    private void assertOpen(String cluster, int formatLevel) throws Exception {
+    private void assertOpen(String cluster) throws Exception {
         for (Member member : members) {
             awaitHealthy(member);
             assertThat(values(member)).isEqualTo(expected.get(cluster).get("keys"));
-            assertThat(member.status().format().level()).isEqualTo(formatLevel);
+            RealCluster.await("the current level", () -> member.status().format().level() == FormatLevel.WRITTEN_MIN, member::output);
         }
     }
 

@@ -3,12 +3,9 @@ package dev.raftd.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.raftd.api.StatusResponse;
 import dev.raftd.server.kv.FormatLevel;
-import dev.raftd.server.process.ExitStatus;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,23 +20,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/// Clusters with members of this build and of earlier releases.
+/// Clusters with members of this build and of the last release.
 @Tag("full")
 @Tag("soak-releases")
 @Timeout(1_800)
 final class UpgradeIT {
+    private static final String RELEASE = "5376a700";
     private static final int SIZE = 3;
     /// With this value, about 50 writes fill the log between two snapshots.
     private static final String VALUE = "v".repeat(1_000);
     private static final List<String> FREQUENT_SNAPSHOTS = List.of("--snapshot-log-size", "64KiB", "--retain", "0");
 
-    private final List<Integer> clientPorts = Dist.freePorts(SIZE + 1);
-    private final List<Integer> peerPorts = Dist.freePorts(SIZE + 1);
+    private final List<Integer> clientPorts = Dist.freePorts(SIZE);
+    private final List<Integer> peerPorts = Dist.freePorts(SIZE);
     private final Map<Integer, Member> members = new ConcurrentHashMap<>();
-    private final Map<Integer, Path> builds = new HashMap<>();
     /// The revision of each acknowledged write, by key.
     private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
     private final ExecutorService writer = Executors.newSingleThreadExecutor();
@@ -67,28 +62,18 @@ final class UpgradeIT {
         List<String> command = new ArrayList<>(List.of(dist.resolve("bin/raftd").toString(), "start", "--id", Integer.toString(id),
                 "--data-dir", dir.resolve("m" + id).toString(), "--listen-client", clientUrl, "--listen-peer", peerUrl(id),
                 "--segment-size", "64KiB", "--reserve-size", "0B", "--hash-check", "200ms"));
-        command.addAll(id > SIZE
-                ? List.of("--join", peerUrl(1))
-                : List.of("--peers", "1=" + peerUrl(1) + ",2=" + peerUrl(2) + ",3=" + peerUrl(3)));
+        command.addAll(List.of("--peers", "1=" + peerUrl(1) + ",2=" + peerUrl(2) + ",3=" + peerUrl(3)));
         command.addAll(RealCluster.STEADY);
         command.addAll(options);
         Member member = new Member(id, clientUrl, dir.resolve("m" + id + ".log"), command, Map.of());
         members.put(id, member);
-        builds.put(id, dist);
         member.start();
         return member;
     }
 
-    /// Expects a clean stop. An earlier release may instead fail in the one way that docs/reference/releases.md describes.
     private void terminate(int id) throws IOException, InterruptedException {
-        int earlierOutput = member(id).output().length();
         int status = member(id).stop();
-        String output = member(id).output();
-        if (status == ExitStatus.BUG && !builds.get(id).equals(Dist.HOME)) {
-            assertThat(output.substring(earlierOutput)).as("%s", output).contains("fixed size", "ClientServer.drain");
-        } else {
-            assertThat(status).as("%s", output).isZero();
-        }
+        assertThat(status).as("%s", member(id).output()).isZero();
     }
 
     private void await(String what, RealCluster.Condition condition) {
@@ -154,8 +139,7 @@ final class UpgradeIT {
     }
 
     private int level(int id) throws IOException, InterruptedException {
-        StatusResponse.FormatStatus format = member(id).status().format();
-        return format == null ? 0 : format.level();
+        return member(id).status().format().level();
     }
 
     private void assertAllWrites(int id) throws IOException, InterruptedException {
@@ -173,17 +157,7 @@ final class UpgradeIT {
     @Test
     @Tag("gate")
     void aRollingUpgradeFromThePreviousReleaseAndARollbackLoseNoWrite() throws Exception {
-        upgradeAndRollBack("5376a700", "0.6.0");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"333e6a78, 0.5.0", "cb02a0aa, 0.4.0", "c64250f6, 0.3.0"})
-    void aRollingUpgradeFromAnEarlierReleaseAndARollbackLoseNoWrite(String commit, String version) throws Exception {
-        upgradeAndRollBack(commit, version);
-    }
-
-    private void upgradeAndRollBack(String commit, String version) throws Exception {
-        Path previous = Dist.release(commit);
+        Path previous = Dist.release(RELEASE);
         for (int id = 1; id <= SIZE; id++) {
             start(id, previous, FREQUENT_SNAPSHOTS);
         }
@@ -200,13 +174,13 @@ final class UpgradeIT {
 
         replaceAll(previous, Dist.HOME);
         assertAllData(leases, limits);
-        assertThat(member(1).status().self().version()).isNotEqualTo(version);
+        assertThat(member(1).status().self().version()).isNotEqualTo("0.6.0");
 
         replaceAll(Dist.HOME, previous);
         isWriting = false;
         writes.get();
         assertAllData(leases, limits);
-        assertThat(member(1).status().self().version()).isEqualTo(version);
+        assertThat(member(1).status().self().version()).isEqualTo("0.6.0");
     }
 
     private void assertAllData(JsonNode leases, JsonNode limits) throws IOException, InterruptedException {
@@ -220,6 +194,7 @@ final class UpgradeIT {
     /// Replaces one member at a time. In between, a member of the incoming build sends a snapshot to one of the outgoing build.
     private void replaceAll(Path outgoing, Path incoming) throws IOException, InterruptedException {
         restart(1, incoming);
+        await("the level of this build", () -> level(3) == FormatLevel.WRITTEN_MIN);
         restart(2, incoming);
         lead(1);
         catchUpWithASnapshot(3, outgoing);
@@ -228,38 +203,24 @@ final class UpgradeIT {
     }
 
     @Test
-    void aRollingUpgradeAndARollbackLoseNoWrite() throws Exception {
-        Path old = Dist.release("cf918151");
+    void membersThatHoldALowerLevelKeepUpWithAnUpgradedOne() throws Exception {
         for (int id = 1; id <= SIZE; id++) {
-            start(id, old, FREQUENT_SNAPSHOTS);
+            start(id, Dist.release(RELEASE), List.of("--max-format-level", "2"));
         }
-        awaitRead(1);
-        assertThat(member(1).post("/v1/leases", "{\"ttlSeconds\":3600}").statusCode()).isEqualTo(200);
+        for (int id = 1; id <= SIZE; id++) {
+            awaitRead(id);
+        }
         Future<Void> writes = writer.submit(this::write);
-
         restart(1, Dist.HOME);
-        restart(2, Dist.HOME);
         lead(1);
-        assertThat(member(1).status().format()).isEqualTo(new StatusResponse.FormatStatus(2, FormatLevel.NEWEST));
-        catchUpWithASnapshot(3, old);
-        restart(2, old);
-
-        restart(2, Dist.HOME, "--max-format-level", "2");
-        restart(3, Dist.HOME);
-        lead(3);
-        awaitWrites(100);
-        assertThat(level(3)).as("while a member holds the level").isEqualTo(2);
-        restart(1, old);
-        restart(1, Dist.HOME);
-
-        restart(2, Dist.HOME);
-        await("the new level", () -> level(1) == 3 && level(2) == 3 && level(3) == 3);
-        assertThat(member(1).get("/metrics").body()).contains("raftd_format_level 3", "raftd_format_level_supported " + FormatLevel.NEWEST);
-        anOlderReleaseStopsAndLosesNothing(old);
+        assertThat(raftctl(2, "role", "add", "app")).contains("app");
+        awaitWrites(30);
         isWriting = false;
         writes.get();
-        for (int id = 1; id <= SIZE + 1; id++) {
+        for (int id = 1; id <= SIZE; id++) {
+            awaitAgreement(id);
             assertAllWrites(id);
+            assertThat(level(id)).isEqualTo(FormatLevel.WRITTEN_MIN);
         }
     }
 
@@ -273,72 +234,21 @@ final class UpgradeIT {
         assertThat(member(id).get("/metrics").body()).containsPattern("raftd_snapshots_installed_total [1-9]");
     }
 
-    private void anOlderReleaseStopsAndLosesNothing(Path old) throws IOException, InterruptedException {
-        await("the directory's mark", () -> Files.readString(dir.resolve("m1/identity")).contains("format 2"));
-        terminate(1);
-        assertThat(start(1, old, List.of()).awaitExit()).isEqualTo(ExitStatus.OTHER_IDENTITY);
-        assertThat(member(1).output()).contains("newer_format", "has format version 2, but this raftd supports version 1");
-        start(1, Dist.HOME, FREQUENT_SNAPSHOTS);
-        awaitAgreement(1);
-
-        raftctl(1, "members", "add", "--learner", "4=" + peerUrl(4));
-        assertThat(start(4, old, List.of()).awaitExit()).isNotZero();
-        assertThat(member(4).output()).containsAnyOf("unsupported snapshot format 4", "has command format 3");
-        start(4, Dist.HOME, List.of());
-        awaitAgreement(4);
-    }
-
     @Test
-    void aMixedClusterWithTheFirstReleaseSaysSoAndWorksOnceAllAreUpgraded() throws Exception {
-        Path first = Dist.release("77fb2349");
-        for (int id = 1; id <= SIZE; id++) {
-            start(id, first, List.of("--snapshot-every", Integer.toString(20 * id * id)));
-        }
-        Future<Void> writes = writer.submit(this::write);
-        awaitWrites(100);
-
-        terminate(1);
-        start(1, Dist.HOME, List.of());
-        await("the explanation", () -> member(1).output().contains("runs release 77fb2349, which cannot work with later releases"));
-        await("the evidence of the other side",
-                () -> member(2).get("/v1/why").body().contains("wrong_version; run members of one version"));
-        await("why to name the release", () -> raftctl(1, "why").contains("77fb2349"));
-
-        terminate(1);
-        start(1, first, List.of());
-        awaitRead(1);
-        awaitWrites(50);
-
-        members.values().forEach(Member::kill);
-        for (int id = 1; id <= SIZE; id++) {
-            start(id, Dist.HOME, List.of());
-        }
-        awaitWrites(50);
-        isWriting = false;
-        writes.get();
-        for (int id = 1; id <= SIZE; id++) {
-            awaitAgreement(id);
-            assertAllWrites(id);
-        }
-        assertThat(member(1).status().store().revision()).as("no write was applied twice").isLessThanOrEqualTo(acknowledged.size() + 1);
-    }
-
-    @Test
-    void bothReleasesContinueOneArchiveUntilTheLastMemberIsUpgraded() throws Exception {
+    void bothReleasesContinueAnArchiveOfTheFirstFormat() throws Exception {
         Path archive = dir.resolve("archive");
-        List<String> backup = List.of("--backup-to", archive.toString());
         for (int id = 1; id <= SIZE; id++) {
-            start(id, Dist.release("c64250f6"), backup);
+            start(id, Dist.release(RELEASE), List.of("--backup-to", archive.toString(), "--max-format-level", "4"));
         }
-        for (int id = 1; id <= SIZE; id++) {
-            archiveAWriteAsLeader(id);
-            assertThat(archive.resolve("tenures")).doesNotExist();
-            terminate(id);
-            start(id, Dist.HOME, backup);
-            archiveAWriteAsLeader(id);
-        }
-        await("format level 5", () -> level(SIZE) == 5);
         archiveAWriteAsLeader(1);
+        assertThat(archive.resolve("tenures")).doesNotExist();
+        for (int id = 1; id <= SIZE; id++) {
+            archiveAWriteAsLeader(id);
+            terminate(id);
+            start(id, Dist.HOME, List.of("--backup-to", archive.toString()));
+            archiveAWriteAsLeader(id);
+        }
+        assertThat(archive.resolve("tenures")).isNotEmptyDirectory();
         assertThat(archive.resolve("timelines")).doesNotExist();
         assertThat(raftctl(1, "backup", "verify")).contains("restorable: revisions 1 to 8,", "the hash equals the cluster's");
     }

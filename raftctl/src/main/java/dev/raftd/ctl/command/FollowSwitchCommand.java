@@ -27,7 +27,7 @@ final class FollowSwitchCommand implements Callable<Integer> {
 
     private final Invocation invocation;
 
-    @Option(names = "--dry-run", description = "Only run the checks. This also raises the format level of the copy.")
+    @Option(names = "--dry-run", description = "Only run the checks.")
     private boolean dryRun;
 
     @Option(names = {"-y", "--yes"}, description = "Do not ask for confirmation.")

@@ -53,8 +53,7 @@ class StatusViewTest {
     @Test
     void theFormatLevelListsWhatMembersSupportOnlyIfThatDiffers() {
         assertThat(lines(supporting(1, 2), supporting(2, 2))).contains("format level: 2");
-        // member 3 runs a release that reports no level
-        assertThat(lines(supporting(1, 3), supporting(2, 3), Samples.status(3, 1, 5, 5)))
+        assertThat(lines(supporting(1, 3), supporting(2, 3), supporting(3, 2)))
                 .contains("format level: 2 (supported: level 2 by member 3; level 3 by members 1 and 2)");
     }
 }

@@ -72,7 +72,6 @@ final class LongTokenIT extends SingleFaults {
     void aWatchThatRequiresALeaderEndsOnAMemberThatIsCutOff() throws Exception {
         Host leader = cluster.awaitLeader();
         Host follower = cluster.hosts().stream().filter(host -> host.id != leader.id).findFirst().orElseThrow();
-        cluster.await("the format level of users", () -> leader.member.status().format().level() >= 3);
         for (String user : USERS) {
             addRoot(leader, user);
         }

@@ -10,7 +10,6 @@ import dev.raftd.server.etcd.EtcdDatabase;
 import dev.raftd.server.kv.AuthCommand;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.CommandCodec;
-import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.Proposal;
 import dev.raftd.server.kv.ProposalOrigin;
@@ -133,7 +132,7 @@ final class SnapshotShapesIT {
     private void apply(Command command) {
         long index = store.appliedIndex() + 1;
         Proposal proposal = new Proposal(new ProposalOrigin(1, 1, index), null, command);
-        store.apply(new Entry(1, index, EntryType.NORMAL, CommandCodec.encode(proposal, FormatLevel.AUTOMATIC_MAX)));
+        store.apply(new Entry(1, index, EntryType.NORMAL, CommandCodec.encode(proposal)));
     }
 
     private void put(String key, int bytes) {

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Ends the leader while clients that require a leader use the other members. No call may fail.
 @Timeout(600)
 final class FailoverIT {
-    private static final String RELEASE_030 = "c64250f6";
     private static final long LEASE = 7;
     private static final int CALLS = 20;
     /// Longer than the test, so that only the leader's death can start an election.
@@ -84,9 +83,9 @@ final class FailoverIT {
     @Test
     @Tag("smoke")
     void theSurvivorsReplaceAKilledLeaderWithoutAnElectionTimeout() throws Exception {
-        start(Dist.HOME, EAGER);
-        start(Dist.HOME, PATIENT);
-        start(Dist.HOME, PATIENT);
+        start(EAGER);
+        start(PATIENT);
+        start(PATIENT);
         endLeaderUnderLoad(members.subList(1, 3), members.getFirst()::kill);
         for (Member survivor : members.subList(1, 3)) {
             assertThat(survivor.output())
@@ -108,9 +107,9 @@ final class FailoverIT {
         List<String> options = List.of("--heartbeat", "5s", "--election", "50s", "--request-timeout", "30s");
         Tracer tracer = new Tracer();
         try (TcpProxy _ = new TcpProxy(ports.getFirst(), firstPeerPort)) {
-            start(Dist.HOME, EAGER);
-            start(Dist.HOME, options);
-            start(Dist.HOME, options);
+            start(EAGER);
+            start(options);
+            start(options);
             endLeaderUnderLoad(members.subList(1, 3), () -> {
                 tracer.failSyncs(members.getFirst().pid());
                 await("the leader to exit", () -> !members.getFirst().isRunning());
@@ -126,24 +125,13 @@ final class FailoverIT {
     @Test
     @Tag("full")
     @Tag("soak-faults")
-    void aSurvivorOfRelease030VotesAfterItsElectionTimeout() throws Exception {
-        Path release = Dist.release(RELEASE_030);
-        start(Dist.HOME, EAGER);
-        start(Dist.HOME, EAGER);
-        start(release, EAGER);
-        endLeaderUnderLoad(members.subList(1, 2), members.getFirst()::kill);
-    }
-
-    @Test
-    @Tag("full")
-    @Tag("soak-faults")
     void aRestartOfTheProxyInFrontOfTheLeaderDoesNotDeposeIt() throws Exception {
         firstPeerPort = ports.getLast();
         List<Member> followers;
         try (TcpProxy _ = new TcpProxy(ports.getFirst(), firstPeerPort)) {
-            start(Dist.HOME, EAGER);
-            start(Dist.HOME, PATIENT);
-            start(Dist.HOME, PATIENT);
+            start(EAGER);
+            start(PATIENT);
+            start(PATIENT);
             followers = members.subList(1, 3);
             awaitFirstMemberLeads();
         }
@@ -162,11 +150,11 @@ final class FailoverIT {
         return "http://127.0.0.1:" + ports.get(id - 1);
     }
 
-    private void start(Path dist, List<String> options) throws IOException {
+    private void start(List<String> options) throws IOException {
         int id = members.size() + 1;
         String clientUrl = "http://127.0.0.1:" + ports.get(id + 2);
         String listenUrl = id == 1 ? "http://127.0.0.1:" + firstPeerPort : peerUrl(id);
-        List<String> command = new ArrayList<>(List.of(dist.resolve("bin/raftd").toString(), "start", "--id", Integer.toString(id),
+        List<String> command = new ArrayList<>(List.of(Dist.HOME.resolve("bin/raftd").toString(), "start", "--id", Integer.toString(id),
                 "--data-dir", dir.resolve("m" + id).toString(), "--listen-client", clientUrl, "--listen-peer", listenUrl, "--peers",
                 "1=" + peerUrl(1) + ",2=" + peerUrl(2) + ",3=" + peerUrl(3)));
         command.addAll(options);

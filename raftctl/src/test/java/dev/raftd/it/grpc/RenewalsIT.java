@@ -21,10 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Renews leases through member 2, while member 1 leads.
 @Tag("full")
-@Tag("soak-releases")
+@Tag("gate")
 @Timeout(300)
 final class RenewalsIT {
-    private static final String RELEASE_050 = "333e6a78";
     private static final int LEASES = 20;
     private static final int RENEWALS = 400;
 
@@ -39,31 +38,17 @@ final class RenewalsIT {
     }
 
     @Test
-    @Tag("gate")
     void eachRenewalOfABatchGetsItsOwnResult() throws Exception {
-        start(Dist.HOME, Dist.HOME);
+        start();
         renewAll();
         assertThat(members.getFirst().get("/v1/clients").body()).as("the leader counts them for their client").contains("grpc-java");
     }
 
-    @Test
-    void aLeaderOfRelease050GetsEachRenewalAsACall() throws Exception {
-        start(Dist.release(RELEASE_050), Dist.HOME);
-        renewAll();
-        assertThat(members.getFirst().output()).doesNotContain("frame");
-    }
-
-    @Test
-    void aFollowerOfRelease050StillForwardsEachRenewal() throws Exception {
-        start(Dist.HOME, Dist.release(RELEASE_050));
-        renewAll();
-    }
-
-    private void start(Path... distributions) throws IOException {
+    private void start() throws IOException {
         String peers = "1=http://127.0.0.1:" + ports.get(0) + ",2=http://127.0.0.1:" + ports.get(1);
-        for (int id = 1; id <= distributions.length; id++) {
+        for (int id = 1; id <= 2; id++) {
             String clientUrl = "http://127.0.0.1:" + ports.get(id + 1);
-            members.add(new Member(id, clientUrl, dir.resolve(id + ".log"), List.of(distributions[id - 1].resolve("bin/raftd").toString(),
+            members.add(new Member(id, clientUrl, dir.resolve(id + ".log"), List.of(Dist.HOME.resolve("bin/raftd").toString(),
                     "start", "--id", "" + id, "--data-dir", dir.resolve("m" + id).toString(), "--listen-client", clientUrl, "--peers",
                     peers),
                     Map.of()));

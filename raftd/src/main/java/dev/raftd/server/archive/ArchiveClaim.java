@@ -26,7 +26,7 @@ final class ArchiveClaim {
     private final TimelineCommand.BeginTenure begin;
     /// Confined to the thread that writes chunks.
     private final Set<String> members;
-    /// Null while the cluster keeps to format 1.
+    /// Null until [#register] has succeeded.
     private volatile @Nullable Tenure tenure;
 
     ArchiveClaim(ArchiveTarget archive, ArchiveSource source, Proof proof, TimelineCommand.BeginTenure begin) throws IOException {
@@ -39,10 +39,10 @@ final class ArchiveClaim {
         members.addAll(proof.timeline.placeNames(archive));
     }
 
-    /// Must succeed before each round of writing. Begins the tenure as soon as all members support that, and adds new members, so that the
+    /// Must succeed before each round of writing. Begins the tenure, and adds new members, so that the
     /// archive still knows the cluster when all the founders have been replaced.
     void register(Set<String> placeNames) throws IOException {
-        if (tenure == null && source.timelinesObstacle() == null) {
+        if (tenure == null) {
             tenure = beginTenure();
         }
         for (String name : Stream.concat(source.directoryIds().stream().map(proof.timeline::memberName), placeNames.stream()).toList()) {

@@ -48,10 +48,6 @@ public interface ArchiveSource {
 
     Ancestry ancestry();
 
-    /// Why the cluster must keep to archive format 1 for now; null if it need not.
-    @Nullable
-    String timelinesObstacle() throws IOException;
-
     /// Waits until the command is applied.
     void commit(TimelineCommand.BeginTenure command) throws IOException;
 

@@ -4,8 +4,8 @@ import dev.raftd.server.kv.Ancestry;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/// The id of a tenure also shows the `--backup-to` of its leader. That tells a changed setting from an unmounted volume, in the format
-/// that earlier releases read. Their ids are random, and show no location.
+/// The id of a tenure also shows the `--backup-to` of its leader. That tells a changed setting from an unmounted volume. An id
+/// without the mark is random, and shows no location.
 ///
 ///     random (32 bits) | MARK (12) | hash of the location (20)
 @NullMarked
@@ -19,8 +19,7 @@ final class TenureIds {
 
     private TenureIds() {}
 
-    /// A timeline id that no archive has. A tenure in it records that the cluster stays out of its target. Earlier releases miss that
-    /// timeline, so their leaders write nothing either.
+    /// A timeline id that no archive has. A tenure in it records that the cluster stays out of its target.
     static long exclusion(long random) {
         return EXCLUSION | (random & EXCLUSION_RANDOM_BITS);
     }

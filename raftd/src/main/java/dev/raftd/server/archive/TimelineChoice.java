@@ -188,17 +188,13 @@ final class TimelineChoice {
 
     /// Stores the verdict, so that the cluster also stays out while the other one restarts.
     private ArchiveException exclude(long term, Admission.StayOut out) throws IOException {
-        if (source.timelinesObstacle() == null) {
-            Ancestry ancestry = source.ancestry();
-            // a second id in one term would look like a second leader; see Ancestry#contradicts
-            long id = ancestry.tenures().reversed().stream().limit(1)
-                    .filter(own -> own.term() == term && !own.isInherited() && !TenureIds.isExclusion(own))
-                    .mapToLong(Tenure::id).findFirst().orElse(TenureIds.of(environment.newId(), target.location()));
-            source.commit(
-                    new TimelineCommand.BeginTenure(TenureIds.exclusion(environment.newId()), id, term, ancestry.archivedMillis(),
-                            List.of()));
-            LOG.warn("this cluster stays out of the archive {}, because {}", target.location(), out.reason());
-        }
+        Ancestry ancestry = source.ancestry();
+        // a second id in one term would look like a second leader; see Ancestry#contradicts
+        long id = ancestry.tenures().reversed().stream().limit(1)
+                .filter(own -> own.term() == term && !own.isInherited() && !TenureIds.isExclusion(own))
+                .mapToLong(Tenure::id).findFirst().orElse(TenureIds.of(environment.newId(), target.location()));
+        source.commit(new TimelineCommand.BeginTenure(TenureIds.exclusion(environment.newId()), id, term, ancestry.archivedMillis(), List.of()));
+        LOG.warn("this cluster stays out of the archive {}, because {}", target.location(), out.reason());
         return excluded();
     }
 
@@ -233,15 +229,6 @@ final class TimelineChoice {
             case ROLLBACK -> "this cluster was rolled back";
             case UNPROVEN -> "the leader cannot prove that it has the entries of the archive";
         };
-        String obstacle = source.timelinesObstacle();
-        if (obstacle != null) {
-            // The store cannot hold the verdict yet, so an empty timeline does. Release 0.3.0 ignores its file.
-            if (branching.cause() == BranchCause.ROLLBACK && !branching.isRecorded()) {
-                createChild(parent, branching, lastMillis);
-            }
-            throw new IOException(target.location() + " is not continued, because " + reason + "; " + obstacle
-                    + "; run this release on all members without --max-format-level, or use another --backup-to");
-        }
         ArchivedTimeline child = createChild(parent, branching, lastMillis);
         LOG.warn("the backup continues in timeline {} of {}, because {}; it branches from timeline {} at revision {}", child.label(),
                 target.location(), reason, parent.label(), child.branch().revision());

@@ -39,8 +39,7 @@ record TimelineRules(long clusterId, Ancestry ancestry) {
     record Verdict(@Nullable BranchCause branch, StorePoint shared) {}
 
     /// @param losses     the rest of the home timeline, and the timelines that have superseded it, oldest first
-    /// @param isRecorded whether the archive already shows a rollback from the home timeline
-    record Branching(BranchCause cause, StorePoint point, List<LostChanges> losses, boolean isRecorded) {}
+    record Branching(BranchCause cause, StorePoint point, List<LostChanges> losses) {}
 
     /// Returns null if the cluster descends from no timeline. Its id proves nothing, because founding it again gives the same id.
     ///
@@ -58,7 +57,7 @@ record TimelineRules(long clusterId, Ancestry ancestry) {
                 .orElse(null);
     }
 
-    /// Null if this cluster has written no timeline, or only below format level 5.
+    /// Null if this cluster has written no timeline, or only in archive format 1.
     @Nullable
     Tenure lastOwnTenure() {
         return ancestry.tenures().reversed().stream().filter(tenure -> !tenure.isInherited() && !TenureIds.isExclusion(tenure)).findFirst()
@@ -167,7 +166,7 @@ record TimelineRules(long clusterId, Ancestry ancestry) {
         if (cause == null && admission.needsTimeline()) {
             cause = BranchCause.RESTORE;
         }
-        return cause == null ? null : new Branching(cause, shared, List.copyOf(losses), recorded != null);
+        return cause == null ? null : new Branching(cause, shared, List.copyOf(losses));
     }
 
     /// When a restored cluster first branched from its home; the maximum if it never has. The restore gave up all earlier timelines.

@@ -23,19 +23,19 @@
 ///     gaps/FIRST-LAST                                           empty: the log lost these entries before they were archived
 ///     clock/FROM-TO                                             empty: a clock jumped, so the times in this period are unreliable
 ///
-/// Format 2 only adds files, once the cluster is at format level 5. `owner` still names format 1, because it describes the first timeline.
+/// Format 2 only adds files. `owner` still names format 1, because it describes the first timeline.
 ///
 ///     tenures/TERM-ID-INDEX-REVISION                            empty: a leader has begun to append; see `TenureMark`
 ///     timelines/TIME-ID-CLUSTER-PARENT-INDEX-REVISION-CAUSE     empty: a timeline has branched; see `ArchivedTimeline`
 ///     timeline-ID/                                              its files: all the above, except `owner` and `timelines/`
 ///
-/// Only an operator's command creates these empty files, which earlier releases ignore; see `MissingPast`.
+/// Only an operator's command creates these empty files; see `MissingPast`.
 ///
 ///     accepted/tenure-ID                                        the target may lack the timeline of this tenure
 ///     accepted/gap-FIRST-LAST                                   in a timeline: this gap raises no warning
 ///     takeovers/TIME-TENURE                                     a cluster that stayed out may write; see `Takeover`
 ///
-/// Earlier releases also ignore `places/HASH` in a timeline: an empty file for each peer URL of its cluster.
+/// A timeline also has `places/HASH`: an empty file for each peer URL of its cluster.
 ///
 /// Numbers have 16 or more decimal digits, so that names sort by index. A chunk's name starts with its last index, so that a listing can
 /// start at any entry. Ids and hashes are hexadecimal. Times are milliseconds since the epoch. Other files are ignored.
@@ -69,7 +69,7 @@
 ///   another, and a branch point only needs to be a lower bound.
 /// - *A gap alone starts no timeline.* The tenures in the store prove the descent without the log. A branch would keep the files before
 ///   every outage for ever.
-/// - *A merged chunk is an ordinary chunk.* Chunks may overlap anyway, so release 0.3.0 reads it, and a merge needs no journal.
+/// - *A merged chunk is an ordinary chunk.* Chunks may overlap anyway, so a merge needs no journal.
 @NullMarked
 package dev.raftd.server.archive;
 

@@ -19,7 +19,7 @@ final class EtcdErrors {
     static final GrpcStatus INVALID_SORT_OPTION = status(GrpcCode.INVALID_ARGUMENT, "invalid sort option");
     static final GrpcStatus TOO_MANY_OPERATIONS = status(GrpcCode.INVALID_ARGUMENT, "too many operations in txn request");
     static final GrpcStatus TOO_MANY_COMPARED = new GrpcStatus(GrpcCode.INVALID_ARGUMENT,
-            "raftd: the transaction's comparisons cover more than 1000000 keys, or 100000 at format level 2; compare fewer keys");
+            "raftd: the transaction's comparisons cover more than 1000000 keys; compare fewer keys");
     static final GrpcStatus TOO_MANY_RANGES = new GrpcStatus(GrpcCode.INVALID_ARGUMENT,
             "raftd: the transaction reads or compares too many overlapping key ranges (limit: 3 * --max-txn-ops); split it");
     static final GrpcStatus DUPLICATE_KEY = status(GrpcCode.INVALID_ARGUMENT, "duplicate key given in txn request");

@@ -20,13 +20,13 @@ final class SwitchWarnings {
 
     static List<String> ofStore(StoreState store, FollowState.Peaks peaks, CopySettings.MemberLimits limits) {
         List<String> warnings = new ArrayList<>();
-        if (isNear(store.usage().bytes(), store.quotaBytes())) {
-            warnings.add("the store has " + ByteSizes.rounded(store.usage().bytes()) + ", and the quota is "
+        if (isNear(store.countedBytes(), store.quotaBytes())) {
+            warnings.add("the store has " + ByteSizes.rounded(store.countedBytes()) + ", and the quota is "
                     + ByteSizes.rounded(store.quotaBytes()) + "; raise --quota on all members");
         }
         long indexBytesMax = store.indexBytesMax(limits.indexBytes());
-        if (isNear(store.usage().indexBytes(), indexBytesMax)) {
-            warnings.add("the index has " + ByteSizes.rounded(store.usage().indexBytes()) + ", and its limit is "
+        if (isNear(store.countedIndexBytes(), indexBytesMax)) {
+            warnings.add("the index has " + ByteSizes.rounded(store.countedIndexBytes()) + ", and its limit is "
                     + ByteSizes.rounded(indexBytesMax) + "; give all members a larger heap, and a larger --index-limit if it is set");
         }
         if (peaks.bytes() > limits.requestBytes()) {

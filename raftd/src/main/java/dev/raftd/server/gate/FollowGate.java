@@ -40,12 +40,6 @@ public final class FollowGate {
                         AuthGate.applied(audited, done -> new FollowStatus.VerifyRequested(done.index())))));
     }
 
-    /// Runs the task unless the leader is known to run a release that would not understand a request about a switch.
-    public void ifSupported(Caller caller, Reply<?> reply, Runnable task) {
-        guard.runUnless(requests -> requests.isCopy() ? requests.unsupportedReason(FormatLevel.SWITCH) : null, caller,
-                Action.Administration.SWITCH_COPY, reply, task);
-    }
-
     /// Call it on the leader, like the following methods. Answers with the copy's revision.
     public void forward(Caller caller, boolean isOn, Reply<RevisionResponse> reply) {
         FollowCommand command = new FollowCommand.SetForwarding(isOn);
@@ -115,7 +109,7 @@ public final class FollowGate {
         }
     }
 
-    /// Checked before the proposal too, because the command would raise the format level of an ordinary cluster.
+    /// Checked before the proposal too, because the store's refusal does not name the state.
     private void inState(Set<String> states, Reply<?> reply, Consumer<CopyDriver> action) {
         guard.onlyAfterCatchingUp(reply, () -> {
             CopyDriver driver = guard.copy();

@@ -129,11 +129,6 @@ final class Guard {
         }
     }
 
-    /// Like [#run], but also fails the reply if there is an obstacle.
-    void runUnless(Function<Requests, @Nullable Failure> obstacle, Caller caller, Action action, Reply<?> reply, Runnable task) {
-        run(caller, action, reply, allowed -> Optional.ofNullable(obstacle.apply(allowed)).ifPresentOrElse(reply::failed, task));
-    }
-
     /// Like [#run], for an action that depends on the keys of a lease.
     void runOnLease(Caller caller, Action action, Reply<?> reply, Consumer<Requests> call) {
         if (!refuses(caller, action, checkOnLease(caller, action), reply)) {
@@ -273,19 +268,9 @@ final class Guard {
 
     /// Proposes a command on the member's own authority, whatever the caller may do by now. The audit log still names the caller.
     void writeAsMember(Caller caller, Command command, Runnable afterwards) {
-        // an entry that names a member needs a newer format level, which a cluster without authentication may not have
-        proposeAs(auth().isEnabled() ? Requester.MEMBER : Requester.ANONYMOUS, caller, new Action.Run(command), afterwards);
-    }
-
-    private void proposeAs(Requester requester, Caller caller, Action.Run action, Runnable afterwards) {
-        requests.write(requester, action.command(), null, result -> {
-            if (requester instanceof Requester.Anonymous && authRefusal(result) != null) {
-                // authentication was enabled while the entry was on its way
-                proposeAs(Requester.MEMBER, caller, action, afterwards);
-            } else {
-                auditor.proposed(caller, action, result);
-                afterwards.run();
-            }
+        requests.write(Requester.MEMBER, command, null, result -> {
+            auditor.proposed(caller, new Action.Run(command), result);
+            afterwards.run();
         });
     }
 

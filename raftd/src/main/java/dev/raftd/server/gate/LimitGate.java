@@ -28,13 +28,6 @@ public final class LimitGate {
         }
     }
 
-    /// Runs the task unless the leader is known to run a release without limits, which would not understand a forwarded request.
-    public void ifSupported(Caller caller, Reply<?> reply, Runnable task) {
-        guard.runUnless(requests -> requests.unsupportedReason(FormatLevel.LIMITS), caller, Action.Administration.CHANGE_LIMITS, reply,
-                task);
-    }
-
-    /// Only the leader can set the first limit, because that raises the format level.
     public void set(Caller caller, Limit limit, Reply<LimitsResponse> reply) {
         LimitCommand command = new LimitCommand.SetLimit(limit);
         guard.administer(caller, Action.Administration.CHANGE_LIMITS, CommandText.of(command), reply,
@@ -44,7 +37,7 @@ public final class LimitGate {
     public void remove(Caller caller, Limit selector, Reply<LimitsResponse> reply) {
         LimitCommand command = new LimitCommand.RemoveLimit(selector);
         guard.administer(caller, Action.Administration.CHANGE_LIMITS, CommandText.of(command), reply,
-                // checked before the proposal too, so that a removal never raises the format level
+                // checked before the proposal too, because the store's refusal does not name the limit
                 (requests, audited) -> requests.read(false, audited.after((StoreView view) -> {
                     if (limits(view).limits().stream().anyMatch(limit -> limit.selector().equals(selector))) {
                         propose(caller, command, audited);

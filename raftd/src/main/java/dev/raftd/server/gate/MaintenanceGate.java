@@ -1,5 +1,6 @@
 package dev.raftd.server.gate;
 
+import java.util.Optional;
 import dev.raftd.api.AcceptedArchive;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.ArchiveTakeover;
@@ -83,8 +84,8 @@ public final class MaintenanceGate {
 
     /// Runs the task unless the leader's release cannot raise that level.
     public void ifLeaderAcceptsRollbacks(Caller caller, Reply<?> reply, Runnable task) {
-        guard.runUnless(requests -> requests.unsupportedReason(FormatLevel.ROLLBACKS), caller, Action.Administration.SET_ALARM, reply,
-                task);
+        guard.run(caller, Action.Administration.SET_ALARM, reply,
+                requests -> Optional.ofNullable(requests.unsupportedReason(FormatLevel.ROLLBACKS)).ifPresentOrElse(reply::failed, task));
     }
 
     /// Proposes nothing without an alarm, because the command needs a format level that the cluster may not have.

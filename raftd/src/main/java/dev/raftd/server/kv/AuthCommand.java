@@ -3,7 +3,7 @@ package dev.raftd.server.kv;
 import dev.raftd.api.Bytes;
 import java.nio.ByteBuffer;
 
-/// A change of users or roles, or a login. Needs [FormatLevel#AUTH].
+/// A change of users or roles, or a login.
 public sealed interface AuthCommand extends Command {
     record Enable() implements AuthCommand {}
 

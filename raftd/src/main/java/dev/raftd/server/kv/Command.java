@@ -39,7 +39,7 @@ public sealed interface Command permits Write, Command.GrantLease, Command.Revok
     /// @param term       term of the leader that found it expired
     record ExpireLease(long id, long grantIndex, long term) implements Command {}
 
-    /// Updates the [LeaseCheckpoints]. Has no effect if it is committed in another term. Needs [FormatLevel#LEASE_CHECKPOINTS].
+    /// Updates the [LeaseCheckpoints]. Has no effect if it is committed in another term.
     ///
     /// @param term        term of the leader that measured the time
     /// @param clockMillis the new time of the checkpoints' clock
@@ -68,7 +68,7 @@ public sealed interface Command permits Write, Command.GrantLease, Command.Revok
     ///
     /// @param clientUrls separated by commas
     /// @param quotaBytes 0 for no limit
-    /// @param indexBytesMax the largest index that the member can hold, 0 for no limit; needs [FormatLevel#INDEX_LIMITS]
+    /// @param indexBytesMax the largest index that the member can hold, 0 for no limit
     record Announce(long id, String name, String clientUrls, long quotaBytes, long indexBytesMax) implements Command {
         public Announce(long id, String name, String clientUrls, long quotaBytes) {
             this(id, name, clientUrls, quotaBytes, 0);

@@ -82,21 +82,15 @@ public final class CommandCodec {
 
     private CommandCodec() {}
 
-    /// Encodes a proposal in the oldest format that has its command.
+    /// Encodes a proposal at the level that it needs.
     public static byte[] encode(Proposal p) {
-        return encode(p, firstFormat(p));
-    }
-
-    private static int firstFormat(Proposal p) {
-        if (p.command() instanceof Command.Announce announce && announce.indexBytesMax() != 0) {
-            return FormatLevel.INDEX_LIMITS;
-        }
-        return Math.max(p.usesAuth() ? FormatLevel.AUTH : FormatLevel.BASE, firstFormat(kind(p.command())));
+        return encode(p, p.levelNeeded());
     }
 
     /// @param format see [FormatLevel#toWrite]
     public static byte[] encode(Proposal p, int format) {
-        Invariant.check(format >= firstFormat(p), "format %d cannot hold this command of kind %d", format, kind(p.command()));
+        int kind = kind(p.command());
+        Invariant.check(format >= firstFormat(kind), "format %d cannot hold a command of kind %d", format, kind);
         try {
             // measured first, so that each value is copied only once
             CodedOutputStream counter = CodedOutputStream.newInstance(OutputStream.nullOutputStream(), BUFFER_BYTES);
@@ -175,7 +169,7 @@ public final class CommandCodec {
         if (kind >= WRITE && kind <= ALARM) {
             return FormatLevel.BASE;
         }
-        if (AuthCodec.isKind(kind)) {
+        if (kind == CHECKPOINT_LEASES || AuthCodec.isKind(kind)) {
             return FormatLevel.AUTH;
         }
         if (kind == SET_LIMIT || kind == REMOVE_LIMIT) {
@@ -184,10 +178,7 @@ public final class CommandCodec {
         if (kind == BEGIN_TENURE || kind == CLEAR_LOSSES) {
             return FormatLevel.TIMELINES;
         }
-        if (FollowCodec.isKind(kind)) {
-            return FollowCodec.firstFormat(kind);
-        }
-        return kind == CHECKPOINT_LEASES ? FormatLevel.LEASE_CHECKPOINTS : Integer.MAX_VALUE;
+        return FollowCodec.isKind(kind) ? FollowCodec.firstFormat(kind) : Integer.MAX_VALUE;
     }
 
     /// Whether this version knows the format and the kind of a command. The rest of the command may still be invalid.
@@ -343,7 +334,7 @@ public final class CommandCodec {
             case CHECKPOINT_LEASES -> readCheckpoint(in);
             case OPEN_SESSION -> new Command.OpenSession();
             case ANNOUNCE -> new Command.Announce(in.readUInt64(), utf8(in.readByteArray()), utf8(in.readByteArray()), in.readUInt64(),
-                    format < FormatLevel.INDEX_LIMITS || in.isAtEnd() ? 0 : in.readUInt64());
+                    format < FormatLevel.AUTH || in.isAtEnd() ? 0 : in.readUInt64());
             case SET_LIMIT -> new LimitCommand.SetLimit(LimitCodec.read(in));
             case REMOVE_LIMIT -> new LimitCommand.RemoveLimit(LimitCodec.read(in));
             case BEGIN_TENURE -> TimelineCommand.BeginTenure.read(in);

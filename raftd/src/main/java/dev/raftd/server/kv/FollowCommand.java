@@ -3,7 +3,7 @@ package dev.raftd.server.kv;
 import dev.raftd.api.KeyValue;
 import java.util.List;
 
-/// A command of a store that copies another cluster. Needs [FormatLevel#FOLLOW]; from [SetForwarding] on, [FormatLevel#SWITCH].
+/// A command of a store that copies another cluster.
 public sealed interface FollowCommand extends Command {
     /// What a leader has learnt from the source. Refused unless it is committed in that leader's term and in the state that it expects, so
     /// that old knowledge never replaces newer one.

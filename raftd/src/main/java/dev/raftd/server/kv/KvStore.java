@@ -115,7 +115,7 @@ public final class KvStore {
     /// Adds the remaining time of imported leases.
     void importCheckpoints(List<Command.CheckpointLeases.IdleLease> leases) {
         if (!leases.isEmpty()) {
-            setLevel(FormatLevel.LEASE_CHECKPOINTS);
+            raiseLevel(FormatLevel.AUTH);
             LeaseCheckpoints.apply(contents, new Command.CheckpointLeases(appliedTerm, 0, List.of(), leases));
         }
     }
@@ -123,7 +123,7 @@ public final class KvStore {
     /// Adds imported users and roles. A store without any stays at its level.
     void replaceUsers(ImportedUsers users) {
         if (!users.equals(ImportedUsers.NONE)) {
-            setLevel(Math.max(level, FormatLevel.AUTH));
+            raiseLevel(FormatLevel.AUTH);
             auth.replace(users);
         }
     }
@@ -131,14 +131,14 @@ public final class KvStore {
     /// See [StoreView#bumpRecord].
     void importBumpRecord(long bumped) {
         if (bumped != 0) {
-            setLevel(FormatLevel.FOLLOW);
+            raiseLevel(FormatLevel.FOLLOW);
             contents.set(SystemTable.BUMP_RECORD, Bytes.EMPTY, Contents.id(bumped));
         }
     }
 
     /// Makes the first store of a new cluster a copy of the cluster from which it was imported.
     public void follow(FollowState.Contact source) {
-        setLevel(FormatLevel.FOLLOW);
+        raiseLevel(FormatLevel.FOLLOW);
         follow.begin(source);
     }
 
@@ -147,7 +147,7 @@ public final class KvStore {
         if (!next.equals(ancestry)) {
             ancestry = next;
             boolean hasPassedLoss = next.losses().stream().anyMatch(Ancestry.LostChanges::isPassed);
-            setLevel(Math.max(level, hasPassedLoss ? FormatLevel.ROLLBACKS : FormatLevel.TIMELINES));
+            raiseLevel(hasPassedLoss ? FormatLevel.ROLLBACKS : FormatLevel.TIMELINES);
             contents.set(SystemTable.ANCESTRY, Bytes.EMPTY, Bytes.of(next.encode()));
         }
     }
@@ -265,15 +265,21 @@ public final class KvStore {
         };
     }
 
-    private void setLevel(int next) {
-        level = next;
-        FormatLevel.set(contents, next);
-        legacy = next == FormatLevel.LEGACY ? new LegacyReplay(versions, contents) : null;
+    /// Never lowers the level. A legacy store skips the base level, whose commands were applied without its data.
+    private void raiseLevel(int next) {
+        if (next > Math.max(level, FormatLevel.BASE)) {
+            level = next;
+            FormatLevel.set(contents, next);
+            legacy = null;
+        }
     }
 
     private ApplyResult applyLegacy(Entry e, Proposal p) {
         if (level == FormatLevel.BASE && proposals.isEmpty()) {
-            setLevel(FormatLevel.LEGACY);
+            // only the first command of a log shows that the store did not start at the base level
+            level = FormatLevel.LEGACY;
+            FormatLevel.set(contents, level);
+            legacy = new LegacyReplay(versions, contents);
         }
         if (legacy == null || legacy.hasEnded()) {
             return new ApplyResult.NewerFormat(FormatLevel.LEGACY, "command format 1 after commands in a later format");
@@ -290,9 +296,7 @@ public final class KvStore {
     }
 
     private ApplyResult apply(Entry e, DecodedEntry.DecodedCommand decoded) {
-        if (decoded.format() > Math.max(level, FormatLevel.BASE)) {
-            setLevel(decoded.format());
-        }
+        raiseLevel(decoded.format());
         return apply(e, decoded.proposal(), decoded.fingerprint());
     }
 

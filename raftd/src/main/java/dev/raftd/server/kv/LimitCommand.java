@@ -2,7 +2,7 @@ package dev.raftd.server.kv;
 
 import dev.raftd.api.Limit;
 
-/// A change of the limits on clients and prefixes. Needs [FormatLevel#LIMITS].
+/// A change of the limits on clients and prefixes.
 public sealed interface LimitCommand extends Command {
     /// Adds a limit, or changes the numbers that it names.
     record SetLimit(Limit limit) implements LimitCommand {

@@ -20,19 +20,8 @@ public record Proposal(ProposalOrigin origin, Requester requester, @Nullable Req
         this(origin, Requester.ANONYMOUS, requestId, command);
     }
 
-    /// The lowest level that can hold a client's proposal.
+    /// The lowest level at which the command may be proposed.
     public int levelNeeded() {
-        if (command instanceof FollowCommand follow) {
-            return FollowCodec.firstFormat(FollowCodec.kind(follow));
-        }
-        if (command instanceof TimelineCommand) {
-            return command instanceof TimelineCommand.ClearLosses ? FormatLevel.ROLLBACKS : FormatLevel.TIMELINES;
-        }
-        return command instanceof LimitCommand ? FormatLevel.LIMITS : usesAuth() ? FormatLevel.AUTH : FormatLevel.BASE;
-    }
-
-    /// Whether the proposal can be encoded only at [FormatLevel#AUTH].
-    public boolean usesAuth() {
-        return command instanceof AuthCommand || !(requester instanceof Requester.Anonymous);
+        return command instanceof TimelineCommand.ClearLosses ? FormatLevel.ROLLBACKS : FormatLevel.WRITTEN_MIN;
     }
 }

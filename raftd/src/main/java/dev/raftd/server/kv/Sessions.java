@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 ///     table            id (bytes)   row (bytes)
 ///     SESSIONS         session(8)   lastUse(8) [sequence(8) result]*, in the order of the sequence numbers
-///     SESSION_OWNERS   session(8)   name in UTF-8; only if a user opened the session, which needs [FormatLevel#AUTH]
+///     SESSION_OWNERS   session(8)   name in UTF-8; only if a user opened the session
 ///
 /// A full session drops the result with the lowest sequence number. It rejects a new command whose sequence number is lower than every
 /// stored one. If there are too many sessions, the least recently used one is evicted.

@@ -25,6 +25,8 @@ public final class SnapshotDecoder {
     private int pendingSize;
     private long records;
     private boolean ended;
+    private boolean hasAllRows;
+    private boolean namesSource;
 
     private Position position = Position.EMPTY;
     private SnapshotLoader loader = new SnapshotLoader(position);
@@ -64,6 +66,16 @@ public final class SnapshotDecoder {
     /// Whether the stream was rejected because a newer version wrote it.
     public boolean isNewerFormat() {
         return format > FormatLevel.snapshotFormat(FormatLevel.NEWEST);
+    }
+
+    /// Whether the stream has passed the rows, which precede all keys.
+    public boolean hasAllRows() {
+        return hasAllRows;
+    }
+
+    /// Whether the rows so far contain a [FollowState].
+    public boolean namesSource() {
+        return namesSource;
     }
 
     /// The size of the index so far.
@@ -176,6 +188,7 @@ public final class SnapshotDecoder {
             legacy.add(kind, in);
         }
         require(in.isAtEnd(), "trailing bytes in a record of kind %d", kind);
+        hasAllRows |= legacy != null || kind > SnapshotEncoder.ROW;
         records++;
     }
 
@@ -210,6 +223,7 @@ public final class SnapshotDecoder {
     private void row(CodedInputStream in) throws IOException, CodecException {
         int table = in.readRawByte();
         require(table >= 0 && table < TABLES.length, "a row of unknown table %d", table);
+        namesSource |= TABLES[table] == SystemTable.FOLLOW;
         loader.set(TABLES[table], Bytes.of(in.readByteArray()), Bytes.of(in.readByteArray()));
     }
 

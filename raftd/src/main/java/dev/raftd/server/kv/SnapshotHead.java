@@ -5,8 +5,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// The first record of an encoded store; see [SnapshotEncoder].
-public record SnapshotHead(long revision, long index, long term, long hash, int level) {
-    /// Reads the start of an encoded store. Returns null for the format of release 77fb2349, which has other fields.
+public record SnapshotHead(long revision, long index, long term, long hash) {
+    /// Reads the start of an encoded store. Returns null for the format of [FormatLevel#LEGACY], which has other fields.
     public static @Nullable SnapshotHead read(byte[] start) throws IOException {
         CodedInputStream in = CodedInputStream.newInstance(start);
         in.readRawVarint64();
@@ -18,6 +18,6 @@ public record SnapshotHead(long revision, long index, long term, long hash, int 
         long index = in.readUInt64();
         long term = in.readUInt64();
         in.readUInt64();
-        return new SnapshotHead(revision, index, term, in.readFixed64(), level);
+        return new SnapshotHead(revision, index, term, in.readFixed64());
     }
 }

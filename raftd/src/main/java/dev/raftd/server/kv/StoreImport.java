@@ -50,7 +50,7 @@ public final class StoreImport {
 
     private void add(KeyVersion version) {
         versions.add(version);
-        indexBytes += version.size() - version.diskBytes();
+        indexBytes += version.isTombstone() ? 0 : version.size() - version.diskBytes();
     }
 
     /// Records a revision at which no key changed.
@@ -75,7 +75,7 @@ public final class StoreImport {
         users = all;
     }
 
-    /// The memory that the versions have taken so far.
+    /// The size that counts towards the index limit so far. As in a running store, tombstones do not count.
     public long indexBytes() {
         return indexBytes;
     }

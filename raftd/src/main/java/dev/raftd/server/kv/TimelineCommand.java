@@ -6,7 +6,7 @@ import dev.raftd.server.kv.Ancestry.LostChanges;
 import java.io.IOException;
 import java.util.List;
 
-/// A change of the store's [Ancestry]. Needs [FormatLevel#TIMELINES].
+/// A change of the store's [Ancestry].
 public sealed interface TimelineCommand extends Command {
     /// Adds an [Ancestry.Tenure]. Has no effect if it is committed in another term, or if the term already has one in this timeline.
     ///

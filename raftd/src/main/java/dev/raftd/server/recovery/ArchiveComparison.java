@@ -98,7 +98,7 @@ public record ArchiveComparison(@Nullable LogEnd log, String location, ArchiveFi
         if (end == null || !continuesLog()) {
             return false;
         }
-        // below format level 5, there is only one history
+        // without tenures, there is only one history
         if (past == null || past.tenureEnds().isEmpty() || end.tenureEnds().isEmpty()) {
             return true;
         }

@@ -1,5 +1,7 @@
 package dev.raftd.server.recovery;
 
+import dev.raftd.raftpb.CodecException;
+import dev.raftd.server.kv.SnapshotDecoder;
 import dev.raftd.ByteSizes;
 import dev.raftd.api.ArchiveProgress;
 import dev.raftd.server.bolt.BoltException;
@@ -58,22 +60,19 @@ public final class CopyImport {
                 "the snapshot of " + url + " cannot be read: " + e.getMessage() + "; check that member, or remove it from --follow");
     }
 
-    /// Whether a data directory certainly holds a cluster that never was a copy. Changes nothing, and reads the data only if the directory's
-    /// version is too low for a copy: a joining member raises it a moment after it has received its first snapshot. An ordinary
-    /// cluster at [FormatLevel#FREE_TOMBSTONES] has a higher version, so the start recognizes it only after loading the store.
+    /// Whether a data directory certainly holds a cluster that never was a copy. Changes nothing. A member of a copy has a snapshot that
+    /// names the source, or no entries yet, so its start reads only the first part of that snapshot here.
     public static boolean holdsOrdinaryCluster(Disk root) {
-        int version = DataDir.versionOf(root);
-        if (version == 0 || version >= FormatLevel.directoryVersion(FormatLevel.FOLLOW)) {
-            return false;
-        }
-        try (StoppedMember member = StoppedMember.open(root)) {
-            List<byte[]> start = new ArrayList<>();
-            if (member.snapshot().index() > 0) {
-                member.snapshotContent(piece -> start.addAll(start.isEmpty() ? List.of(piece) : List.of()));
+        SnapshotDecoder decoder = new SnapshotDecoder();
+        try {
+            StoppedMember.readNewestSnapshot(root, decoder::add, decoder::hasAllRows);
+            if (decoder.namesSource()) {
+                return false;
             }
-            SnapshotHead head = start.isEmpty() ? null : SnapshotHead.read(start.getFirst());
-            return member.lastIndex() > 0 && (head == null || head.level() < FormatLevel.FOLLOW);
-        } catch (StorageException | IOException e) {
+            try (StoppedMember member = StoppedMember.open(root)) {
+                return member.lastIndex() > 0;
+            }
+        } catch (StorageException | CodecException e) {
             // the start reports or repairs the damage, and then checks the store itself
             return false;
         }

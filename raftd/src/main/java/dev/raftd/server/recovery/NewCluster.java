@@ -93,8 +93,6 @@ final class NewCluster {
             log.append(new HardState(seed.term(), 0, metadata.index()), List.of());
             log.sync();
         }
-        if (seed.state().level() >= FormatLevel.FOLLOW) {
-            data.raiseVersion(FormatLevel.directoryVersion(seed.state().level()));
-        }
+        data.raiseVersion(FormatLevel.directoryVersion(FormatLevel.toWrite(seed.state().level())));
     }
 }

@@ -89,36 +89,19 @@ public record ArchivedReplica(long clusterId, Replica replica, Recovery.Recovere
     }
 
     @Override
-    public @Nullable String timelinesObstacle() throws IOException {
-        if (replica.view().store().level() >= FormatLevel.TIMELINES) {
-            return null;
-        }
-        Optional<Failure> obstacle = onLoop(
-                answer -> answer.complete(Optional.ofNullable(replica.processor.levelObstacle(FormatLevel.TIMELINES))));
-        return obstacle.map(Failure::detail).orElse(null);
-    }
-
-    @Override
     public void commit(TimelineCommand.BeginTenure command) throws IOException {
-        Result<CommandResult> result = onLoop(answer -> {
-            Failure obstacle = replica.processor.levelObstacle(FormatLevel.TIMELINES);
-            if (obstacle == null) {
-                replica.processor.propose(command, levelFor(command), answer::complete);
-            } else {
-                answer.complete(new Result.Failed<>(obstacle));
-            }
-        });
+        Result<CommandResult> result = onLoop(answer -> replica.processor.propose(command, levelFor(command), answer::complete));
         if (result instanceof Result.Failed<CommandResult>(Failure failure)) {
             throw new IOException("cannot store the backup's timeline in the cluster: " + failure.detail());
         }
     }
 
-    /// The store itself refuses writes after a rollback, if all members support that.
+    /// The store itself refuses writes after a rollback, if all members run and support that.
     private int levelFor(TimelineCommand.BeginTenure command) {
         StoreState store = replica.view().store();
-        boolean raises = store.lacks(command.losses()) != null && replica.processor.levelObstacle(FormatLevel.ROLLBACKS) == null
-                && replica.processor.levels().agreed(store, replica.processor::isActive) >= FormatLevel.ROLLBACKS;
-        return Math.max(raises ? FormatLevel.ROLLBACKS : FormatLevel.TIMELINES, store.level());
+        boolean raises = store.lacks(command.losses()) != null && store.members().keySet().stream().allMatch(replica.processor::isActive)
+                && replica.processor.levelObstacle(FormatLevel.ROLLBACKS, _ -> true) == null;
+        return raises ? FormatLevel.ROLLBACKS : FormatLevel.toWrite(store.level());
     }
 
     @Override

@@ -42,9 +42,6 @@ final class AutoCompaction {
     private static final double GIVING_WAY_FILL = 0.95;
     /// A compaction that frees less than this fraction of a limit is not worth the history.
     private static final int OLD_MIN_DIVISOR = 64;
-    /// Tombstones must be free before they could fill a store this far, unless they take only a small share of it.
-    private static final double TOMBSTONES_FILL_MAX = 0.9;
-    private static final double TOMBSTONES_SHARE_MIN = 0.1;
 
     private final ReplicaConfig.StoreLimits limits;
     private final RetentionSchedule schedule;
@@ -94,20 +91,6 @@ final class AutoCompaction {
             return new Due(target, new EarlyCompaction(target, limit, store.usage().oldBytes(), apiServer != ApiServer.NONE));
         }
         return expired > compacted ? new Due(expired, null) : Due.NOTHING;
-    }
-
-    /// Whether deleting all keys would bring the store close to a limit, if the tombstones counted.
-    boolean needsFreeTombstones(StoreState store) {
-        Usage usage = store.usage();
-        // a tombstone is at most as large as its key's part of the index
-        long addedBytes = usage.indexBytes() - usage.oldIndexBytes();
-        long allBytes = addedBytes + usage.tombstoneBytes();
-        return tombstonesFill(allBytes, usage.bytes() + addedBytes, limits.raisesAlarm(store) ? 0 : store.quotaBytes())
-                || tombstonesFill(allBytes, usage.indexBytes() + addedBytes, indexMax(store));
-    }
-
-    private static boolean tombstonesFill(long tombstoneBytes, long totalBytes, long limit) {
-        return fill(totalBytes, limit) >= TOMBSTONES_FILL_MAX && fill(tombstoneBytes, limit) >= TOMBSTONES_SHARE_MIN;
     }
 
     /// The limit that is filled this far, if old versions that give way would relieve it.

@@ -48,9 +48,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Admits the requests of clients, and passes them to the raft loop. Thread-safe.
 final class ClientRequests implements Requests {
-    /// Members at [FormatLevel#BASE] accept messages of up to 4 MiB.
-    private static final int BASE_ENTRY_BYTES_MAX = 7 << 19;
-    /// Later members accept 16 MiB. The gate limits clients to less, but the source of a copy has its own limits.
+    /// Members accept messages of up to 16 MiB. The gate limits clients to less, but the source of a copy has its own limits.
     private static final int ENTRY_BYTES_MAX = (16 << 20) - (16 << 10);
 
     private final Replica replica;
@@ -142,23 +140,17 @@ final class ClientRequests implements Requests {
         if (!storeDecides && command.changesData() && refusedAfterRollback(reply)) {
             return;
         }
-        StoreRefusal full = addsData(command) ? fullStore(processor.view().store(), requestId != null) : null;
+        // only the store knows whether a command with a request id was applied before
+        StoreRefusal full = addsData(command) && requestId == null ? fullStore(processor.view().store()) : null;
         if (full != null) {
-            Failure failure = KeyWriteReply.failure(new WriteResult.WriteRefused(processor.view().store().revision(), full));
-            // an earlier attempt with the same id may have been applied
-            reply.failed(requestId == null ? failure : Failure.unknown(failure.code(), failure.detail()));
+            reply.failed(KeyWriteReply.failure(new WriteResult.WriteRefused(processor.view().store().revision(), full)));
             return;
         }
         Reply<CommandResult> withAlarm = result -> answer(result, requestId, reply);
         long receivedNanos = journeys.now();
         Proposal proposal = new Proposal(new ProposalOrigin(self, config.incarnation(), 0), requester, requestId, command);
-        int level = proposal.levelNeeded();
-        byte[] data = CommandCodec.encode(proposal, Math.max(level, FormatLevel.toWrite(processor.view().store().level())));
-        if (data.length > BASE_ENTRY_BYTES_MAX && processor.view().store().level() <= FormatLevel.BASE) {
-            reply.failed(Failure.notApplied(ErrorCode.BODY_TOO_LARGE,
-                    "the request has " + data.length + " bytes; the limit is " + BASE_ENTRY_BYTES_MAX + " until all members are upgraded"));
-            return;
-        }
+        int level = Math.max(proposal.levelNeeded(), processor.view().store().level());
+        byte[] data = CommandCodec.encode(proposal, level);
         if (data.length > ENTRY_BYTES_MAX) {
             reply.failed(Failure.notApplied(ErrorCode.BODY_TOO_LARGE,
                     "the entry has " + data.length + " bytes; the limit is " + ENTRY_BYTES_MAX));
@@ -167,23 +159,19 @@ final class ClientRequests implements Requests {
         Reply<CommandResult> admitted = limiter.admitWrite(data.length, timed(withAlarm));
         if (admitted != null) {
             Reply<CommandResult> pending = appended == null ? admitted : new Proposals.ReportingAppend(appended, admitted);
-            offer(new Event.LoopAction(raft -> processor.writeAtLevel(level, data, pending, receivedNanos), data.length), admitted);
+            offer(new Event.LoopAction(raft -> processor.write(level, data, pending, receivedNanos), data.length), admitted);
         }
     }
 
-    /// Why new data is rejected before it is proposed; null if the store decides. Only the store knows whether a command with a request id was
-    /// applied before, but below [FormatLevel#INDEX_LIMITS] it does not know the limit on its index.
-    private @Nullable StoreRefusal fullStore(StoreState store, boolean hasRequestId) {
+    /// Why new data is rejected before it is proposed; null if the store decides.
+    private @Nullable StoreRefusal fullStore(StoreState store) {
         if (processor.upkeep.isMakingRoom(store)) {
             return null;
         }
-        if (!hasRequestId && !raisesSpaceAlarm() && store.isAtQuota()) {
+        if (!config.history().raisesAlarm() && store.isAtQuota()) {
             return StoreRefusal.STORE_FULL;
         }
-        boolean mayReject = !hasRequestId || store.level() < FormatLevel.INDEX_LIMITS;
-        return mayReject && store.isIndexFull(store.indexBytesMax(config.history().values().indexBytesMax()))
-                ? StoreRefusal.INDEX_FULL
-                : null;
+        return store.isIndexFull(store.indexBytesMax(config.history().values().indexBytesMax())) ? StoreRefusal.INDEX_FULL : null;
     }
 
     private <T> Reply<T> timed(Reply<T> reply) {
@@ -195,10 +183,10 @@ final class ClientRequests implements Requests {
     }
 
     private void answer(Result<CommandResult> result, @Nullable RequestId requestId, Reply<CommandResult> reply) {
-        if (exceedsQuota(result) && raisesSpaceAlarm() && !isStaleQuotaRejection(requestId)
+        if (exceedsQuota(result) && config.history().raisesAlarm() && !isStaleQuotaRejection(requestId)
                 && !processor.view().store().spaceAlarm()) {
             // as in etcd, raise the alarm before the client receives the error
-            write(processor.ownRequester(), new Command.SetAlarm(new StoreAlarm(self, StoreAlarm.AlarmCause.NO_SPACE), true), null,
+            write(Requester.MEMBER, new Command.SetAlarm(new StoreAlarm(self, StoreAlarm.AlarmCause.NO_SPACE), true), null,
                     raised -> reply.answer(result));
         } else {
             reply.answer(result);
@@ -208,10 +196,6 @@ final class ClientRequests implements Requests {
     /// Whether a quota rejection is just the replayed result of an earlier request with the same id, and the store has space again.
     private boolean isStaleQuotaRejection(@Nullable RequestId requestId) {
         return requestId != null && !processor.view().store().isAtQuota();
-    }
-
-    private boolean raisesSpaceAlarm() {
-        return config.history().raisesAlarm(processor.view().store());
     }
 
     private static boolean exceedsQuota(Result<CommandResult> result) {
@@ -441,7 +425,7 @@ final class ClientRequests implements Requests {
 
     @Override
     public @Nullable Failure unsupportedReason(int level) {
-        return processor.levels().unsupportedByLeader(level, processor.view().store(), leader());
+        return processor.levels().unsupportedBy(leader(), level);
     }
 
     @Override

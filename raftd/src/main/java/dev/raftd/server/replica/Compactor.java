@@ -317,7 +317,7 @@ final class Compactor {
     }
 
     private void begin(MemberView view, long term, int kept, Pacer pacer, Runnable noSpace) {
-        // Until a leader ends this level, release 77fb2349 can still open the directory. A snapshot also lacks the state of LegacyReplay.
+        // a snapshot would lack the second store of LegacyStore
         if (view.store().level() == FormatLevel.LEGACY) {
             return;
         }

@@ -49,7 +49,7 @@ final class Inbox {
             lastHeardTicks.put(message.from(), tick);
             down.remove(message.from());
         }
-        if (message.type() == MessageType.MSG_PROP && !isReadable(message.entries(), view.store().level())) {
+        if (message.type() == MessageType.MSG_PROP && !isReadable(message.entries())) {
             counters.unreadableProposals.increment();
             return true;
         }
@@ -62,12 +62,9 @@ final class Inbox {
     }
 
     /// Forwarded proposals must be commands of a known format and kind. Otherwise this member could append an entry that it cannot apply.
-    /// A legacy store must not get commands of the base level either; it would take them for writes that ignored its data.
-    private static boolean isReadable(List<Entry> proposals, int level) {
-        int formatMin = level == FormatLevel.LEGACY ? FormatLevel.toWrite(level) : FormatLevel.BASE;
-        return !proposals.isEmpty()
-                && proposals.stream()
-                        .allMatch(e -> e.type() == EntryType.NORMAL && CommandCodec.isKnown(e.data()) && e.data()[0] >= formatMin);
+    private static boolean isReadable(List<Entry> proposals) {
+        return !proposals.isEmpty() && proposals.stream()
+                .allMatch(e -> e.type() == EntryType.NORMAL && CommandCodec.isKnown(e.data()) && e.data()[0] != FormatLevel.LEGACY);
     }
 
     /// The core rejected a message that no correct member sends.

@@ -88,7 +88,7 @@ public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<Command
                 Failure.notApplied(ErrorCode.INVALID_ARGUMENT, "the Idempotency-Key was already used for a different write");
             case SESSION_EXPIRED -> Failure.notApplied(ErrorCode.SESSION_EXPIRED, "the session does not exist or has expired");
             case TOO_MANY_COMPARED -> Failure.notApplied(ErrorCode.INVALID_ARGUMENT,
-                    "the transaction's comparisons cover more than 1000000 keys (100000 at format level 2) or 32 MB of values; "
+                    "the transaction's comparisons cover more than 1000000 keys or 32 MB of values; "
                             + "compare fewer keys");
             case TOO_MANY_ALARMS ->
                 Failure.notApplied(ErrorCode.INVALID_ARGUMENT, "too many alarms are active; clear them: raftctl alarm disarm");

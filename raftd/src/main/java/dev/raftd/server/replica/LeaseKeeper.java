@@ -86,7 +86,7 @@ final class LeaseKeeper {
     /// @return whether the next turn has a checkpoint to propose
     boolean checkpoint() {
         CheckpointSchedule schedule = leases.checkpoints();
-        if (schedule == null || processor.view().store().level() < FormatLevel.LEASE_CHECKPOINTS) {
+        if (schedule == null) {
             return false;
         }
         Command checkpoint = schedule.due(processor.tick(), !processor.mayChangeData() || processor.view().store().corruptAlarm());

@@ -1,5 +1,6 @@
 package dev.raftd.server.replica;
 
+import java.util.function.Predicate;
 import dev.raftd.Invariant;
 import dev.raftd.MemberIds;
 import dev.raftd.api.ErrorCode;
@@ -85,8 +86,6 @@ final class ReadyProcessor implements ReadyHandler {
     private final PendingReads reads;
     private final PendingChanges changes;
     private final PendingTransfers transfers = new PendingTransfers();
-    private final PendingUpgrades upgrades = new PendingUpgrades();
-    private final PendingUpgrades requestedUpgrades = new PendingUpgrades();
     private final LeaseClock leases;
     private final LevelNegotiation levels;
     private final LeaseKeeper leaseKeeper;
@@ -156,12 +155,6 @@ final class ReadyProcessor implements ReadyHandler {
         return applier.limits();
     }
 
-    /// The requester of this member's own commands. They are marked only while that is needed; one that crosses the enabling of
-    /// authentication is rejected, and proposed again when it is next due. Any thread.
-    Requester ownRequester() {
-        return view.store().auth().isEnabled() ? Requester.MEMBER : Requester.ANONYMOUS;
-    }
-
     WatchStatus watches() {
         return applier.watches();
     }
@@ -202,27 +195,33 @@ final class ReadyProcessor implements ReadyHandler {
 
     // requests, on the loop
 
-    void write(byte[] data, Reply<CommandResult> reply, long receivedNanos) {
-        if (admits(reply)) {
-            faults.holdClock(false);
-            proposals.add(data, reply, deadline(), receivedNanos);
+    /// @param level the [FormatLevel] of the data
+    void write(int level, byte[] data, Reply<CommandResult> reply, long receivedNanos) {
+        if (!admits(reply)) {
+            return;
         }
+        // Only the acceptance of a rollback gets here with a new level. A member that is down must not prolong that outage; if it returns
+        // with an older release, it exits.
+        Failure obstacle = level <= FormatLevel.toWrite(view.store().level()) ? null : levelObstacle(level, this::isActive);
+        if (obstacle != null) {
+            reply.failed(obstacle);
+            return;
+        }
+        faults.holdClock(false);
+        proposals.add(data, reply, deadline(), receivedNanos);
     }
 
-    /// Like [#write], for a command that needs a [FormatLevel].
-    void writeAtLevel(int level, byte[] data, Reply<CommandResult> reply, long receivedNanos) {
-        if (!isOpen() || level <= Math.max(view.store().level(), FormatLevel.BASE)) {
-            write(data, reply, receivedNanos);
-        } else if (level <= FormatLevel.AUTOMATIC_MAX) {
-            upgrades.add(level, () -> write(data, reply, receivedNanos), reply, deadline());
-        } else {
-            requestedUpgrades.add(level, () -> write(data, reply, receivedNanos), reply, tick + config.timing().electionTicks());
-        }
-    }
-
+    /// Why this member may not raise the format level now; null if it may.
+    ///
+    /// @param mustSupport selects the members that must support the level
     @Nullable
-    Failure levelObstacle(int level) {
-        return isOpen() ? upkeep.levelObstacle(level) : refusal();
+    Failure levelObstacle(int level, Predicate<Long> mustSupport) {
+        if (!leadsWithCurrentMembers()) {
+            return Failure.notApplied(ErrorCode.LEADER_CHANGED, "only an established leader can raise the format level");
+        }
+        return changes.pending(view.store().appliedIndex()) != null
+                ? LevelNegotiation.refusal(level, "a membership change is in progress")
+                : levels.obstacle(level, view.store().members().keySet().stream().filter(mustSupport).toList());
     }
 
     void backup(Reply<Backup> reply) {
@@ -315,9 +314,7 @@ final class ReadyProcessor implements ReadyHandler {
         if (refusal == null) {
             return;
         }
-        List<BiConsumer<ErrorCode, String>> queues = List.of(proposals::failAll, upgrades::failAll, requestedUpgrades::failAll,
-                reads::failAll,
-                changes::failAll, transfers::failAll);
+        List<BiConsumer<ErrorCode, String>> queues = List.of(proposals::failAll, reads::failAll, changes::failAll, transfers::failAll);
         queues.forEach(failAll -> failAll.accept(refusal.code(), refusal.detail()));
         if (!servesBackups()) {
             storage.backups.failAll(refusal.code(), refusal.detail());
@@ -352,8 +349,6 @@ final class ReadyProcessor implements ReadyHandler {
         tick = now;
         Invariant.check(!isOpen() || !view.store().wasRemoved(self), "a removed member serves requests");
         proposals.ticked(now, view.leader());
-        upgrades.ticked(now, _ -> PendingUpgrades.authObstacle(view.store().level()));
-        requestedUpgrades.ticked(now, this::levelObstacle);
         reads.ticked(now, view.leader());
         if (conditions.has(Effects.DISK_FULL)) {
             reads.cannotCatchUp(Failure.notApplied(ErrorCode.NO_SPACE,
@@ -424,7 +419,7 @@ final class ReadyProcessor implements ReadyHandler {
 
     void propose(Command command, int level, Reply<CommandResult> reply) {
         ProposalOrigin origin = new ProposalOrigin(self, config.incarnation(), 0);
-        proposals.add(CommandCodec.encode(new Proposal(origin, ownRequester(), null, command), level), reply, deadline(), 0);
+        proposals.add(CommandCodec.encode(new Proposal(origin, Requester.MEMBER, null, command), level), reply, deadline(), 0);
     }
 
     // turns

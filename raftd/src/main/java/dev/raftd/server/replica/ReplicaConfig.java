@@ -45,9 +45,9 @@ public record ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming ti
         public static final Features DEFAULT = new Features(FormatLevel.NEWEST, 5_000);
 
         public Features {
-            if (levelMax < FormatLevel.BASE || levelMax > FormatLevel.NEWEST) {
+            if (levelMax < FormatLevel.WRITTEN_MIN || levelMax > FormatLevel.NEWEST) {
                 throw new IllegalArgumentException(
-                        "the format level must be from " + FormatLevel.BASE + " to " + FormatLevel.NEWEST + ", but is " + levelMax);
+                        "the format level must be from " + FormatLevel.WRITTEN_MIN + " to " + FormatLevel.NEWEST + ", but is " + levelMax);
             }
             if (leaseCheckpointMillis < 0) {
                 throw new IllegalArgumentException("the lease checkpoint interval must not be negative: " + leaseCheckpointMillis + " ms");
@@ -95,11 +95,9 @@ public record ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming ti
         /// Disables automatic compaction.
         public static final StoreLimits ALL = new StoreLimits(0, 0, 0);
 
-        /// Whether a store at its quota raises the NOSPACE alarm. During an upgrade from release cf918151, the
-        /// quota is what that release's heap holds; an alarm there would block writes far below the configured one.
-        boolean raisesAlarm(StoreState store) {
-            boolean isLowered = exceedsIndexLimit() && store.level() <= FormatLevel.BASE && store.quotaBytes() < quotaBytes;
-            return fullStore == FullStore.ALARM && !isLowered;
+        /// Whether a store at its quota raises the NOSPACE alarm.
+        boolean raisesAlarm() {
+            return fullStore == FullStore.ALARM;
         }
 
         /// Whether the index can be full before the quota is reached.

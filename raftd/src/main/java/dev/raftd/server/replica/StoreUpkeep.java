@@ -111,7 +111,7 @@ final class StoreUpkeep {
             conditions.clear(Effects.STORE_FULL);
         } else if (store.isIndexFull(indexBytesMax(store))) {
             conditions.raise(new StoreFull(Reason.INDEX, store.countedIndexBytes(), indexBytesMax(store)));
-        } else if (!config.history().raisesAlarm(store) && store.isAtQuota()) {
+        } else if (!config.history().raisesAlarm() && store.isAtQuota()) {
             conditions.raise(new StoreFull(Reason.QUOTA, store.countedBytes(), store.quotaBytes()));
         } else {
             conditions.clear(Effects.STORE_FULL);
@@ -161,12 +161,12 @@ final class StoreUpkeep {
         return store.indexBytesMax(config.history().values().indexBytesMax());
     }
 
-    /// The limit on the index that this member announces at a level; 0 for none.
-    private long announcedIndexLimit(StoreState store, int level) {
+    /// The limit on the index that this member announces; 0 for none.
+    private long announcedIndexLimit(StoreState store) {
         long limit = config.history().values().indexBytesMax();
         boolean matters = store.membership().indexLimits().containsKey(self)
                 || store.usage().indexBytes() >= limit / ANNOUNCED_INDEX_DIVISOR;
-        return matters && level >= FormatLevel.INDEX_LIMITS ? limit : 0;
+        return matters ? limit : 0;
     }
 
     void compactIfDue() {
@@ -174,12 +174,13 @@ final class StoreUpkeep {
                 || processor.view().store().isCopy()) {
             return;
         }
+        // until the announcement is applied, a store from stored data may look full only because its tombstones count
+        if (isBelowWrittenLevel(processor.view().store())) {
+            return;
+        }
         compaction.leads(applier.term());
         AutoCompaction.Due due = compaction.due(processor.view().store());
-        if (due.early() != null && levelObstacle(FormatLevel.FREE_TOMBSTONES) == null && freesTombstones(processor.view().store())) {
-            // a store that was restored or filled within one tick may have room at the new level
-            announce();
-        } else if (due.revision() > 0) {
+        if (due.revision() > 0) {
             compacting = true;
             processor.propose(new Command.Compact(due.revision()), answer -> {
                 compacting = false;
@@ -195,53 +196,28 @@ final class StoreUpkeep {
         parts.instruments().counters().earlyCompaction.set(early);
     }
 
-    /// Why this member may not propose at a level above [FormatLevel#AUTOMATIC_MAX] now; null if it may.
-    @Nullable
-    Failure levelObstacle(int level) {
-        StoreState store = processor.view().store();
-        if (store.level() >= level) {
-            return null;
-        }
-        if (!processor.view().leads() || applier.term() != processor.view().term()) {
-            return Failure.notApplied(ErrorCode.LEADER_CHANGED, "only an established leader can raise the format level");
-        }
-        return processor.changes().pending(store.appliedIndex()) != null
-                ? LevelNegotiation.refusal(level, "a membership change is in progress")
-                : processor.levels().obstacle(level, store, processor::isActive);
+    private static boolean isBelowWrittenLevel(StoreState store) {
+        return store.level() < FormatLevel.WRITTEN_MIN;
     }
 
-    /// The level rises before the deletion, because the puts that follow it in the log are already checked by it.
-    private boolean freesTombstones(StoreState store) {
-        return store.level() < FormatLevel.FREE_TOMBSTONES && !store.isCopy() && compaction.needsFreeTombstones(store)
-                && processor.levels().agreed(store, processor::isActive) >= FormatLevel.FREE_TOMBSTONES;
-    }
-
-    /// Announces this member's name, client URLs and storage limits, unless the store already contains them. A leader also announces itself
-    /// to raise the format level, because any command at the new level does that.
+    /// Announces this member's name, client URLs and storage limits, unless the store already contains them. Like any command, an
+    /// announcement also raises the format level, which a store that looks full cannot expect from a client.
     void announce() {
         // a leader does not know the members before it has applied an entry of its own term
         if (processor.view().leads() && applier.term() != processor.view().term()) {
             return;
         }
-        boolean mayRaise = processor.view().leads() && processor.changes().pending(processor.view().store().appliedIndex()) == null;
-        int current = FormatLevel.toWrite(processor.view().store().level());
-        int level = mayRaise && current < FormatLevel.AUTOMATIC_MAX
-                ? Math.min(processor.levels().agreed(processor.view().store(), processor::isActive), FormatLevel.AUTOMATIC_MAX)
-                : current;
-        if (mayRaise && freesTombstones(processor.view().store())) {
-            level = FormatLevel.FREE_TOMBSTONES;
-        }
+        StoreState store = processor.view().store();
         String urls = config.clientUrls();
-        MemberInfo me = processor.view().store().members().get(self);
+        MemberInfo me = store.members().get(self);
         long quota = config.history().quotaBytes();
         String name = config.self().name();
-        long indexLimit = announcedIndexLimit(processor.view().store(), level);
-        boolean isUpToDate = me == null || (indexLimit == processor.view().store().membership().indexLimits().getOrDefault(self, 0L)
-                && urls.equals(me.clientUrls()) && quota == me.quotaBytes() && name.equals(me.name()));
-        if ((!isUpToDate || level > processor.view().store().level()) && !announcing && processor.isOpen()
-                && processor.view().leader() != 0) {
+        long indexLimit = announcedIndexLimit(store);
+        boolean isUpToDate = me == null || (indexLimit == store.membership().indexLimits().getOrDefault(self, 0L)
+                && urls.equals(me.clientUrls()) && quota == me.quotaBytes() && name.equals(me.name()) && !isBelowWrittenLevel(store));
+        if (!isUpToDate && !announcing && processor.isOpen() && processor.view().leader() != 0) {
             announcing = true;
-            processor.propose(new Command.Announce(self, name, urls, quota, indexLimit), level, answer -> announcing = false);
+            processor.propose(new Command.Announce(self, name, urls, quota, indexLimit), answer -> announcing = false);
         }
     }
 }

@@ -53,7 +53,7 @@ public interface Transport {
 
         /// The highest [FormatLevel] that this member announces to its peers.
         default int supportedLevel() {
-            return FormatLevel.BASE;
+            return FormatLevel.WRITTEN_MIN;
         }
 
         /// A member has connected and announced the highest [FormatLevel] that it supports. Called before the connection's first message.

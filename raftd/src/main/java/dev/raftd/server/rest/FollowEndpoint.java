@@ -34,8 +34,7 @@ final class FollowEndpoint {
     void forward(ClientRequest request, Exchange exchange) throws BadRequestException {
         boolean isOn = !request.query(Paths.OFF).flag(Paths.OFF);
         Reply<RevisionResponse> reply = exchange.reply(revision);
-        gate.follow().ifSupported(exchange.caller(), reply,
-                () -> LeaderProxy.atLeaderWithRetry(gate, request, exchange, () -> gate.follow().forward(exchange.caller(), isOn, reply)));
+        LeaderProxy.atLeaderWithRetry(gate, request, exchange, () -> gate.follow().forward(exchange.caller(), isOn, reply));
     }
 
     void requestSwitch(ClientRequest request, Exchange exchange) throws BadRequestException {
@@ -44,8 +43,8 @@ final class FollowEndpoint {
         boolean skipsClients = query.flag(Paths.SKIP_CLIENT_CHECK);
         long pauseMillis = query.number(Paths.PAUSE_MILLIS, RequestSwitch.PAUSE_MILLIS_DEFAULT, 1, RequestSwitch.PAUSE_MILLIS_MAX);
         Reply<FollowStatus.SwitchRequested> reply = exchange.reply(switching);
-        gate.follow().ifSupported(exchange.caller(), reply, () -> LeaderProxy.atLeader(gate, request, exchange,
-                () -> gate.follow().requestSwitch(exchange.caller(), isDryRun, skipsClients, pauseMillis, reply)));
+        LeaderProxy.atLeader(gate, request, exchange,
+                () -> gate.follow().requestSwitch(exchange.caller(), isDryRun, skipsClients, pauseMillis, reply));
     }
 
     void finish(ClientRequest request, Exchange exchange) throws BadRequestException {

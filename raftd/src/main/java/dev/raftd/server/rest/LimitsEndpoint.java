@@ -36,10 +36,7 @@ final class LimitsEndpoint {
         // ignoring usedBytes lets a client send back an item of the list
         Limit limit = JsonBodies.<Limit>read(reader, request.body()).withUsedBytes(null);
         requireValid(limit.fault());
-        Reply<LimitsResponse> reply = exchange.reply(writer);
-        gate.clientLimits().ifSupported(exchange.caller(), reply,
-                () -> LeaderProxy.atLeaderWithRetry(gate, request, exchange,
-                        () -> gate.clientLimits().set(exchange.caller(), limit, reply)));
+        gate.clientLimits().set(exchange.caller(), limit, exchange.reply(writer));
     }
 
     void remove(ClientRequest request, Exchange exchange) throws BadRequestException {

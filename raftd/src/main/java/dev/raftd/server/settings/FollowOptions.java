@@ -34,8 +34,6 @@ final class FollowOptions {
             urls.add(address.url());
         }
         if (!urls.isEmpty()) {
-            check(sources.get(MAX_FORMAT_LEVEL) >= FormatLevel.FOLLOW,
-                    "--follow needs format level " + FormatLevel.FOLLOW + "; remove --max-format-level");
             check(!sources.get(FORCE_NEW_CLUSTER), "--follow and --force-new-cluster are mutually exclusive, because the new cluster "
                     + "accepts writes; remove --follow if the source is lost, and otherwise start a new copy in empty data directories");
         }

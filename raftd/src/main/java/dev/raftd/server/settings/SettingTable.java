@@ -168,8 +168,8 @@ public final class SettingTable {
                     + "the rate if a full pass would take more than a day")
             .byDefault("256KiB").upTo("1GiB");
     static final Setting<Integer> MAX_FORMAT_LEVEL = add("max-format-level", INT,
-            "Keep the cluster from rising above this format level, so that members can still be rolled back. Release 0.1.0 needs level 2")
-            .byDefault("" + FormatLevel.NEWEST).from("" + FormatLevel.BASE).upTo("" + FormatLevel.NEWEST);
+            "Keep the cluster from rising above this format level, so that members can still be downgraded. Release 0.6.0 needs level 8")
+            .byDefault("" + FormatLevel.NEWEST).upTo("" + FormatLevel.NEWEST);
     static final Setting<Boolean> UNSAFE_NO_FSYNC = add("unsafe-no-fsync", SWITCH,
             "Do not sync files to disk: a crash of the machine can lose or damage data. For tests only");
 

@@ -1,5 +1,6 @@
 package dev.raftd.server.settings;
 
+import dev.raftd.server.kv.FormatLevel;
 import static dev.raftd.server.settings.OptionValues.check;
 import static dev.raftd.server.settings.SettingTable.*;
 
@@ -60,10 +61,13 @@ public record StorageConfig(Path dataDirAsGiven, boolean fsync, Tuning tuning, l
         LogSizes log = new LogSizes(sources.get(SEGMENT_SIZE), sources.get(CACHE_SIZE, 0L), sources.get(RESERVE_SIZE));
         Tuning tuning = new Tuning(sources.get(SNAPSHOT_LOG_SIZE), sources.get(RETAIN), log, sources.get(SCRUB_RATE),
                 sources.get(SNAPSHOT_RATE), sources.get(JOURNEY_ENTRIES), sources.get(SNAPSHOT_EVERY, 0L));
+        int levelMax = sources.get(MAX_FORMAT_LEVEL);
+        check(levelMax >= FormatLevel.WRITTEN_MIN, "--max-format-level: " + levelMax + " is below " + FormatLevel.WRITTEN_MIN
+                + ", the lowest level that this release writes; remove the flag, or stay with the previous release");
         long checkpointMillis = sources.get(LEASE_CHECKPOINT_INTERVAL).toMillis();
         return new StorageConfig(dir, !sources.get(UNSAFE_NO_FSYNC), tuning, sources.get(SNAPSHOT_COUNT), retention(sources),
                 size(sources, dir),
-                new ReplicaConfig.Features(sources.get(MAX_FORMAT_LEVEL), sources.get(ENABLE_LEASE_CHECKPOINT) ? checkpointMillis : 0));
+                new ReplicaConfig.Features(levelMax, sources.get(ENABLE_LEASE_CHECKPOINT) ? checkpointMillis : 0));
     }
 
     private static StoreSize size(Sources sources, Path dir) throws UsageException {

@@ -284,7 +284,7 @@ final class BackupRules {
         long nextMillis = backup.reachedMillis.getOrDefault(leader.source().hashAt(end.index() + 1), Long.MAX_VALUE);
         // the log has no times, so entries from before a timeline count from its start
         long ageMillis = nowMillis() - Math.max(nextMillis, startMillis.computeIfAbsent(timeline, _ -> nowMillis()));
-        // a store from below format level 5 has no time until its first leader has read the archive
+        // a store without a tenure has no time until its first leader has read the archive
         boolean hasBound = end.index() > 0 && (status.index() > 0 || leader.source().ancestry().archivedMillis() > 0);
         check(!hasBound || status.lagMillis() >= ageMillis, "TRUE_STATUS",
                 "the entry after " + end + " is " + ageMillis + " ms old, but " + status);

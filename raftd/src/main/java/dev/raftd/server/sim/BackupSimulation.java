@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 /// | `KEPT` | only the cluster's own past is deleted, and only after the retention period |
 /// | `NO_FOUNDING` | no member founds a cluster beside an archive, unless an operator asks for it |
 /// | `ALARM` | a rollback, and nothing else, raises the alarm, which survives restarts and elections |
+/// | `FORMAT_LEVEL` | the cluster stays at a level that its members support |
 /// | `REFUSES` | after an unaccepted rollback that the store or a readable archive shows, no write or linearizable read succeeds |
 /// | `SERVES` | an archive that cannot be read never stops a cluster that has its data |
 /// | `NEW_REVISIONS` | after an accepted rollback or a restore, the revision and the compaction pass all that clients have seen |
@@ -100,8 +101,8 @@ public final class BackupSimulation {
     }
 
     private void play() {
-        // like a cluster with members of release 0.3.0, until its first disaster is over
-        world.levelMax = random.percent(25) ? FormatLevel.LIMITS : FormatLevel.NEWEST;
+        // like a cluster with --max-format-level, until its first disaster is over
+        world.levelMax = random.percent(25) ? FormatLevel.WRITTEN_MIN : FormatLevel.NEWEST;
         clients.run();
         awaitBackup();
         copyVolumes();
@@ -540,6 +541,8 @@ public final class BackupSimulation {
     /// Like [#recover], but leaves the alarm about a rollback.
     private void settle() {
         if (world.levelMax < FormatLevel.NEWEST) {
+            check(world.running().stream().allMatch(member -> member.turns.store().level() <= world.levelMax), "FORMAT_LEVEL",
+                    "the cluster has risen above the level that its members support");
             world.levelMax = FormatLevel.NEWEST;
             world.machines.forEach(RepairMachine::restart);
         }

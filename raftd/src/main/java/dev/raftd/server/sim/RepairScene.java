@@ -129,7 +129,6 @@ final class RepairScene {
 
     /// Enables authentication. From then on, root writes.
     void enableUsers() {
-        await("the format level of users", () -> world.running().stream().allMatch(m -> m.turns.store().level() >= FormatLevel.AUTH));
         writer = new Requester.User(AuthState.ROOT, Long.MAX_VALUE);
         List<AuthCommand> steps = List.of(new AuthCommand.AddUser(AuthState.ROOT, new SecretHash(Bytes.EMPTY), true),
                 new AuthCommand.GrantRole(AuthState.ROOT, AuthState.ROOT), new AuthCommand.Enable());

@@ -147,7 +147,7 @@ final class SimProcess {
                 world.parameters.limits(), random.fork("incarnation").nextLong(), world.trace.logger(id()),
                 ReplicaConfig.JourneyConfig.MINIMAL,
                 world.values.limits(random.fork("values")))
-                .with(world.formats.features(id()));
+                .with(world.features);
         SnapshotFiles files = new SnapshotFiles(recovered.snapshots());
         watches = new Watches(() -> replica().store(), this::queueWatchTask);
         Replica created = new Replica(config, recovered, node.bootstrap(),

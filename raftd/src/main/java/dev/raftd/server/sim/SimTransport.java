@@ -178,9 +178,6 @@ final class SimTransport implements Transport, ClusterView {
                 world.coverage.hit("unknown member admitted");
                 connect();
             }
-            if (result.inbound() != null) {
-                replica.peerSupports(hello.from(), world.formats.features(hello.from()).levelMax());
-            }
             opened.accept(result);
         });
         if (!opening) {

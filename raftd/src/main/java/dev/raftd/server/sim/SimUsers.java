@@ -39,10 +39,9 @@ final class SimUsers {
         isActive = random.percent(RUNS_PERCENT);
     }
 
-    /// The requester of the other clients. A request from before the level has risen is rejected if it is applied after authentication was
-    /// enabled.
+    /// The requester of the other clients.
     Requester root() {
-        return isActive && world.rules.stores.state().level() >= FormatLevel.AUTH ? ROOT : Requester.ANONYMOUS;
+        return isActive ? ROOT : Requester.ANONYMOUS;
     }
 
     void begin() {

@@ -57,7 +57,7 @@ final class SourceHistory {
     WriteResult apply(Command command, long nanos) {
         commands.add(command);
         Proposal proposal = new Proposal(new ProposalOrigin(1, 1, commands.size()), Requester.MEMBER, null, command);
-        ApplyResult applied = store.apply(new Entry(1, commands.size(), EntryType.NORMAL, CommandCodec.encode(proposal, FormatLevel.AUTH)));
+        ApplyResult applied = store.apply(new Entry(1, commands.size(), EntryType.NORMAL, CommandCodec.encode(proposal)));
         openCommands = store.publish().auth().isEnabled() ? openCommands : commands.size();
         if (store.publish().revision() > moments.size()) {
             try (StoreView view = store.view()) {

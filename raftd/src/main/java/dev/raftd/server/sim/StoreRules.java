@@ -73,7 +73,6 @@ final class StoreRules {
         }
         StoreState before = state;
         state = publish();
-        world.formats.committed(e, before, state);
         checkRetention(e, before.position().compacted(), state.position().compacted());
     }
 

@@ -1,5 +1,7 @@
 package dev.raftd.server.sim;
 
+import dev.raftd.server.kv.FormatLevel;
+import dev.raftd.server.replica.ReplicaConfig;
 import dev.raftd.server.sim.SimulationResult.Violation;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +24,7 @@ final class World {
     final ClientRecords records;
     final SimTransactions transactions;
     final SimLeases leases;
-    final SimFormats formats;
+    final ReplicaConfig.Features features;
     final SimUsers users;
     final SimValues values;
     /// All nodes by id, including those of removed members.
@@ -41,7 +43,7 @@ final class World {
         records = new ClientRecords(this);
         transactions = new SimTransactions(this);
         leases = new SimLeases(this);
-        formats = new SimFormats(this);
+        features = new ReplicaConfig.Features(FormatLevel.NEWEST, random.fork("checkpoints").pick(List.of(0L, 100L, 100L, 300L, 5_000L)));
         users = new SimUsers(this);
         values = new SimValues(this);
     }

@@ -181,18 +181,6 @@ public final class DataDir implements AutoCloseable {
         return parse(root, identityText(root));
     }
 
-    /// The format version of a member's directory; 0 if it has none, or if its identity is damaged.
-    ///
-    /// @throws StorageException NEWER_FORMAT, NOT_WRITABLE (unreadable), IO
-    public static int versionOf(Disk root) {
-        try {
-            Matcher stored = IDENTITY_TEXT.matcher(identityUnlessDamaged(root) == null ? "" : identityText(root));
-            return stored.matches() ? Integer.parseInt(stored.group(2)) : 0;
-        } catch (IOException e) {
-            throw StorageException.of(e, "cannot read " + root.path(IDENTITY));
-        }
-    }
-
     private static String identityText(Disk root) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(IDENTITY_BYTES_MAX);
         try (DiskFile file = root.open(IDENTITY, Disk.OpenMode.READ)) {

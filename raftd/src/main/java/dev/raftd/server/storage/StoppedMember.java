@@ -1,5 +1,6 @@
 package dev.raftd.server.storage;
 
+import java.util.function.BooleanSupplier;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.HardState;
 import dev.raftd.raftpb.SnapshotMetadata;
@@ -137,11 +138,14 @@ public final class StoppedMember implements AutoCloseable {
         return StorageException.corrupt(new Damage(tail.segment().path(), offset, log.last() + 1, Damage.UNKNOWN), problem);
     }
 
-    private void chooseSnapshot() throws IOException {
-        List<SnapshotFile> newestFirst = snapshots.list().stream().filter(f -> f.name().endsWith(SnapshotFormat.SUFFIX))
+    private static List<SnapshotFile> newestFirst(Disk snapshots) throws IOException {
+        return snapshots.list().stream().filter(f -> f.name().endsWith(SnapshotFormat.SUFFIX))
                 .map(f -> new SnapshotFile(f.name(), f.sizeBytes())).sorted(Comparator.comparingLong(SnapshotFile::index).reversed())
                 .toList();
-        for (SnapshotFile file : newestFirst) {
+    }
+
+    private void chooseSnapshot() throws IOException {
+        for (SnapshotFile file : newestFirst(snapshots)) {
             SnapshotMetadata metadata = metadataIfUsable(file);
             if (metadata != null) {
                 snapshot = metadata;
@@ -254,18 +258,42 @@ public final class StoppedMember implements AutoCloseable {
     ///
     /// @throws StorageException CORRUPT, IO
     public <E extends Exception> void snapshotContent(ContentVisitor<E> visitor) throws E {
-        try (DiskFile file = snapshots.open(snapshotFile, Disk.OpenMode.READ)) {
+        readContent(snapshots, snapshotFile, identity, visitor, () -> false);
+    }
+
+    /// Passes the content of the newest snapshot file, if there is one, to a visitor until that has enough. Takes no lock, and does not
+    /// check whether the file fits the log.
+    ///
+    /// @throws StorageException CORRUPT, NEWER_FORMAT, IO
+    public static <E extends Exception> void readNewestSnapshot(Disk root, ContentVisitor<E> visitor, BooleanSupplier hasEnough) throws E {
+        Identity identity = DataDir.identityOf(root);
+        Disk snapshots;
+        List<SnapshotFile> files;
+        try {
+            snapshots = root.directory(DataDir.SNAPSHOTS);
+            files = newestFirst(snapshots);
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot read " + root.path(DataDir.SNAPSHOTS));
+        }
+        if (identity != null && !files.isEmpty()) {
+            readContent(snapshots, files.getFirst().name(), identity, visitor, hasEnough);
+        }
+    }
+
+    private static <E extends Exception> void readContent(Disk snapshots, String name, Identity identity, ContentVisitor<E> visitor,
+            BooleanSupplier hasEnough) throws E {
+        try (DiskFile file = snapshots.open(name, Disk.OpenMode.READ)) {
             SnapshotCursor cursor = new SnapshotCursor(file, identity.clusterId());
-            for (ByteBuffer chunk = cursor.next(); chunk != null; chunk = cursor.next()) {
+            for (ByteBuffer chunk = cursor.next(); chunk != null && !hasEnough.getAsBoolean(); chunk = cursor.next()) {
                 byte[] piece = new byte[chunk.remaining()];
                 chunk.get(piece);
                 visitor.content(piece);
             }
         } catch (BadBytesException e) {
-            throw StorageException.corrupt(new Damage(snapshots.path(snapshotFile), e.offset(), 1, snapshot.index()),
+            throw StorageException.corrupt(new Damage(snapshots.path(name), e.offset(), 1, SnapshotFormat.index(name)),
                     String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            throw StorageException.of(e, "cannot read " + snapshots.path(snapshotFile));
+            throw StorageException.of(e, "cannot read " + snapshots.path(name));
         }
     }
 

@@ -117,7 +117,6 @@ final class ArchiveScaleTest {
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void thirtyDaysNeedAtMostTenThousandFiles() throws Exception {
-        leader.hasTimelines = true;
         write(30 * DAY_SECONDS - 1, archiver::keepUp);
         assertThat(archiver.status().problem()).isNull();
         assertThat(files.size()).isLessThanOrEqualTo(10_000);

@@ -134,10 +134,9 @@ abstract class ArchiverFixture {
         return report.faults().stream().map(ArchiveProblem::code).toList();
     }
 
-    /// The files that release 0.3.0 reads.
     List<Path> files() throws IOException {
         try (Stream<Path> files = Files.walk(root)) {
-            return files.filter(file -> !file.startsWith(root.resolve("timelines"))).sorted().toList();
+            return files.sorted().toList();
         }
     }
 

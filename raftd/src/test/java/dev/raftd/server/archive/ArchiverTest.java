@@ -3,7 +3,6 @@ package dev.raftd.server.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.BackupStatus;
-import dev.raftd.api.BackupStatus.LostRevisions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The writer of the continuous backup, with a fake member and a fake clock. The cluster keeps to archive format 1.
+/// The writer of the continuous backup, with a fake member and a fake clock. Its first run adds an entry that begins the tenure.
 final class ArchiverTest extends ArchiverFixture {
     ArchiverTest(@TempDir Path dir) {
         super(dir);
@@ -26,8 +25,8 @@ final class ArchiverTest extends ArchiverFixture {
     @Test
     void leaderArchivesItsEntriesAndAFirstSnapshot() throws Exception {
         leader.put("a", "b", "c");
-        assertThat(run(archiver)).isEqualTo(status(3, 4, 0, 0, null));
-        assertThat(catalog().snapshots()).extracting(ArchivedSnapshot::index).containsExactly(3L);
+        assertThat(run(archiver)).isEqualTo(status(4, 4, 0, 0, null));
+        assertThat(catalog().snapshots()).extracting(ArchivedSnapshot::index).containsExactly(4L);
         assertThat(faults(leader)).isEmpty();
     }
 
@@ -58,9 +57,9 @@ final class ArchiverTest extends ArchiverFixture {
         target.fails = _ -> true;
         leader.put("b", "c");
         assertThat(runAfter(Duration.ofSeconds(61), archiver))
-                .isEqualTo(status(1, 2, 2, 61_000, "cannot read owner"));
+                .isEqualTo(status(2, 2, 2, 61_000, "cannot read owner"));
         target.fails = _ -> false;
-        assertThat(run(archiver)).isEqualTo(status(3, 4, 0, 0, null));
+        assertThat(run(archiver)).isEqualTo(status(4, 4, 0, 0, null));
         assertThat(faults(leader)).isEmpty();
     }
 
@@ -93,8 +92,8 @@ final class ArchiverTest extends ArchiverFixture {
         now = now.plusSeconds(1);
         leader.put("c", "d").truncate().put("e");
         assertThat(run(archiver).needsAttention()).isFalse();
-        assertThat(catalog().gaps()).containsExactly(new ArchiveGap(3, 4, true));
-        assertThat(catalog().ranges()).extracting(RestorableRange::lastIndex).containsExactly(2L, 5L);
+        assertThat(catalog().gaps()).containsExactly(new ArchiveGap(4, 5, true));
+        assertThat(catalog().ranges()).extracting(RestorableRange::lastIndex).containsExactly(3L, 6L);
         assertThat(catalog().ranges().getFirst().completeMillis()).isEqualTo(completeMillis);
         assertThat(faults(leader)).containsExactly("gap");
 
@@ -110,7 +109,7 @@ final class ArchiverTest extends ArchiverFixture {
         run(archiver);
         assertThat(run(archiver).lagMillis()).isEqualTo(10_000);
         target.fails = _ -> false;
-        assertThat(run(archiver)).isEqualTo(status(2, 3, 0, 0, null));
+        assertThat(run(archiver)).isEqualTo(status(3, 3, 0, 0, null));
         assertThat(faults(leader)).isEmpty();
         assertThat(leader.openSnapshots).isZero();
     }
@@ -122,8 +121,8 @@ final class ArchiverTest extends ArchiverFixture {
         putEachHour(7);
         ArchiveCatalog catalog = catalog();
         assertThat(catalog.ranges()).extracting(RestorableRange::firstMillis).containsExactly(now.minus(RETENTION).toEpochMilli());
-        assertThat(catalog.snapshots()).extracting(ArchivedSnapshot::index).containsExactly(7L, 8L);
-        assertThat(chunks()).extracting(ArchivedChunk::lastIndex).containsExactly(8L);
+        assertThat(catalog.snapshots()).extracting(ArchivedSnapshot::index).containsExactly(8L, 9L);
+        assertThat(chunks()).extracting(ArchivedChunk::lastIndex).containsExactly(9L);
         assertThat(foreign).exists();
         assertThat(faults(leader)).isEmpty();
     }
@@ -170,7 +169,7 @@ final class ArchiverTest extends ArchiverFixture {
         Files.write(root.resolve(newest.name()), new byte[(int) newest.sizeBytes()]);
         putEachHour(1);
         assertThat(archiver.status().problem()).contains(newest.name() + " is damaged");
-        assertThat(catalog().ranges()).extracting(RestorableRange::firstIndex).containsExactly(1L);
+        assertThat(catalog().ranges()).extracting(RestorableRange::firstIndex).containsExactly(0L);
 
         putEachHour(1);
         assertThat(archiver.status().problem()).isNull();
@@ -200,13 +199,6 @@ final class ArchiverTest extends ArchiverFixture {
         FakeLeader other = new FakeLeader(clock).put("k0", "k1");
         other.directoryIds = Set.of(9L);
         assertRefused(other, "another cluster with the same id");
-    }
-
-    @Test
-    void memberThatWasRolledBackLeavesTheArchiveAlone() throws Exception {
-        putEachHour(2);
-        assertRefused(new FakeLeader(clock).put("k0"), "this cluster was rolled back");
-        assertRefused(new FakeLeader(clock).put("k0", "other"), "this cluster was rolled back");
     }
 
     @Test
@@ -242,19 +234,27 @@ final class ArchiverTest extends ArchiverFixture {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void failedCallsAndLeadersThatOverlapLeaveNoGap(long seed) throws Exception {
+    void failedCallsAndChangesOfTheLeaderLeaveNoGap(long seed) throws Exception {
         Random random = new Random(seed);
         List<FakeLeader> members = List.of(leader, new FakeLeader(clock));
         List<Archiver> writers = List.of(archiver, archiverOf(members.getLast()));
+        leader.peer = members.getLast();
+        leader.peer.peer = leader;
+        leader.peer.leadingTerm = 0;
         target.fails = _ -> random.nextInt(12) == 0;
         for (int step = 0; step < 40; step++) {
-            members.forEach(member -> member.put("k" + member.applied().index() % 7));
+            leader.put("k" + step % 7);
             int chosen = random.nextInt(2);
-            members.get(chosen).leadingTerm += random.nextInt(4) == 0 ? 1 : 0;
+            if (random.nextInt(4) == 0) {
+                members.get(chosen).elect();
+            }
             runAfter(Duration.ofMinutes(random.nextInt(20)), writers.get(chosen));
         }
         target.fails = _ -> false;
-        writers.forEach(writer -> assertThat(runAfter(Duration.ofMinutes(1), writer).problem()).isNull());
+        leader.elect();
+        runAfter(Duration.ofMinutes(1), archiver);
+        assertThat(run(archiver).problem()).isNull();
+        run(writers.getLast());
         assertThat(faults(leader)).isEmpty();
         assertThat(catalog().ranges().getFirst().firstMillis()).isLessThanOrEqualTo(now.minus(RETENTION).toEpochMilli());
         assertThat(members).allMatch(member -> member.openSnapshots == 0);
@@ -274,8 +274,8 @@ final class ArchiverTest extends ArchiverFixture {
     }
 
     private void hasCaughtUpAfterAGap(BackupStatus found) throws IOException {
-        assertThat(found).usingRecursiveComparison().ignoringFields("gap").isEqualTo(status(3, 4, 0, 0, null));
-        assertThat(found.gap()).endsWith("lacks the entries 2 to 3");
+        assertThat(found).usingRecursiveComparison().ignoringFields("gap").isEqualTo(status(4, 4, 0, 0, null));
+        assertThat(found.gap()).endsWith("lacks the entries 3 to 4");
     }
 
     @Test
@@ -283,7 +283,7 @@ final class ArchiverTest extends ArchiverFixture {
         putEachHour(2);
         target.fails = call -> call.startsWith("create");
         putEachHour(3);
-        assertThat(catalog().snapshots()).extracting(ArchivedSnapshot::index).containsExactly(2L);
+        assertThat(catalog().snapshots()).extracting(ArchivedSnapshot::index).containsExactly(3L);
     }
 
     @Test
@@ -292,7 +292,7 @@ final class ArchiverTest extends ArchiverFixture {
             leader.put(key);
             run(archiver);
         }
-        Files.delete(root.resolve(chunks().get(1).name()));
+        Files.delete(root.resolve(chunks().get(2).name()));
         target.fails = call -> call.startsWith("create snapshots/");
         assertThat(runAfter(Duration.ofMinutes(1), archiver).revision()).isEqualTo(2);
         target.fails = _ -> false;
@@ -321,14 +321,5 @@ final class ArchiverTest extends ArchiverFixture {
         leader.put("a");
         assertThat(run(archiver).notice()).contains("ignores If-None-Match");
         assertThat(archiver.status().needsAttention()).isFalse();
-    }
-
-    @Test
-    void rollbackIsRememberedUntilTheClusterCanBranch() throws Exception {
-        putEachHour(2);
-        FakeLeader copy = new FakeLeader(clock).put("k0");
-        assertRefused(copy, "this cluster was rolled back");
-        copy.hasTimelines = true;
-        assertThat(run(archiverOf(copy.elect())).lost()).map(LostRevisions::firstRevision).containsExactly(3L);
     }
 }

@@ -20,10 +20,14 @@ final class ChunkMergerTest extends ArchiverFixture {
         super(dir);
     }
 
-    /// Entry N is committed in minute N - 1, and gets a chunk of its own.
+    /// Entry N is committed in minute N - 1, and gets a chunk of its own. The first one begins the tenure.
     private void putEachMinute(int minutes) {
         for (int i = 0; i < minutes; i++) {
-            leader.put("k" + i);
+            if (leader.applied().index() == 0) {
+                archiver.writeChanges(false);
+            } else {
+                leader.put("k" + i);
+            }
             now = now.plusSeconds(60);
             archiver.writeChanges(false);
         }

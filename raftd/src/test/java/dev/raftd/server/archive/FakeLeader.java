@@ -28,18 +28,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A member in the heap that commits a put when the test says so. Without timelines, entry N creates revision N + 1.
+/// A member in the heap that commits a put when the test says so.
 public final class FakeLeader implements ArchiveSource {
     long clusterId = TestArchive.CLUSTER;
     Set<Long> directoryIds = Set.of(1L);
     List<String> peerUrls = List.of();
     long leadingTerm = 2;
     boolean hasQuorum = true;
-    /// Whether all members support timelines.
-    boolean hasTimelines;
     long waitMillis;
     int openSnapshots;
     int takenSnapshots;
+    /// Another member, which applies each entry of this one.
+    FakeLeader peer;
     private long entryTerm = 2;
     private final Map<Long, Long> hashes = new HashMap<>();
 
@@ -63,14 +63,13 @@ public final class FakeLeader implements ArchiveSource {
     /// A copy of this member's volume. The log must not be truncated.
     FakeLeader copy() {
         FakeLeader copy = with(log.entries(1, log.lastIndex() + 1, Long.MAX_VALUE), clock);
-        copy.hasTimelines = hasTimelines;
         copy.entryTerm = entryTerm;
         return copy;
     }
 
     FakeLeader elect() {
         leadingTerm = ++entryTerm;
-        apply(new Entry(entryTerm, log.lastIndex() + 1, EntryType.NORMAL, new byte[0]));
+        replicate(new Entry(entryTerm, log.lastIndex() + 1, EntryType.NORMAL, new byte[0]));
         return this;
     }
 
@@ -83,8 +82,17 @@ public final class FakeLeader implements ArchiveSource {
 
     void run(Command command) {
         long index = log.lastIndex() + 1;
-        apply(new Entry(entryTerm, index, EntryType.NORMAL,
+        replicate(new Entry(entryTerm, index, EntryType.NORMAL,
                 CommandCodec.encode(new Proposal(new ProposalOrigin(1, 7, index), null, command))));
+    }
+
+    private void replicate(Entry entry) {
+        apply(entry);
+        if (peer != null) {
+            peer.leadingTerm = entryTerm > peer.entryTerm ? 0 : peer.leadingTerm;
+            peer.entryTerm = entryTerm;
+            peer.apply(entry);
+        }
     }
 
     private void apply(Entry entry) {
@@ -148,11 +156,6 @@ public final class FakeLeader implements ArchiveSource {
     @Override
     public Ancestry ancestry() {
         return store.publish().ancestry();
-    }
-
-    @Override
-    public @Nullable String timelinesObstacle() {
-        return hasTimelines ? null : "member 2 supports only level 4";
     }
 
     @Override

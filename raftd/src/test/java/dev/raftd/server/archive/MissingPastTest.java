@@ -28,7 +28,6 @@ final class MissingPastTest extends ArchiverFixture {
 
     MissingPastTest(@TempDir Path dir) {
         super(dir);
-        leader.hasTimelines = true;
         leader.put("a");
         run(archiver);
         first = run(archiver).timeline();

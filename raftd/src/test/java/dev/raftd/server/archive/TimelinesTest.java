@@ -46,7 +46,6 @@ final class TimelinesTest extends ArchiverFixture {
 
     TimelinesTest(@TempDir Path dir) {
         super(dir);
-        leader.hasTimelines = true;
         leader.put("a");
         beforeBackup = leader.copy();
         first = run(archiver).timeline();
@@ -224,7 +223,6 @@ final class TimelinesTest extends ArchiverFixture {
     void clusterThatIsFoundedAgainNeitherWritesNorReverts() throws Exception {
         FakeLeader other = new FakeLeader(clock).put("v", "w", "x", "y", "z").truncate();
         other.directoryIds = Set.of(9L);
-        other.hasTimelines = true;
         assertRefused(other, "another cluster with the same id");
         assertThatThrownBy(() -> revertedKeys(other, 3)).hasMessageContaining("another cluster with the same id");
     }

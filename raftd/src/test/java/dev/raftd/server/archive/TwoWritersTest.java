@@ -24,7 +24,6 @@ final class TwoWritersTest extends ArchiverFixture {
 
     TwoWritersTest(@TempDir Path dir) {
         super(dir);
-        leader.hasTimelines = true;
         leader.peerUrls = HERE;
         leader.put("a");
         first = String.valueOf(run(archiver).timeline());

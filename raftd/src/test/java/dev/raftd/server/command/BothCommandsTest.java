@@ -41,6 +41,7 @@ final class BothCommandsTest {
             self-repair-limit 4 --self-repair
             self-repair-rejoin true --self-repair
             enable-lease-checkpoint false
+            max-format-level 8
             self-signed-cert-validity 4 --auto-tls
             tls-min-version TLS1.3
             tls-max-version TLS1.2

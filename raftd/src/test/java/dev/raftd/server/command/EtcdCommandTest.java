@@ -140,9 +140,10 @@ class EtcdCommandTest {
         assertThat(config().storage().features()).isEqualTo(ReplicaConfig.Features.DEFAULT);
         assertThat(config("--experimental-enable-lease-checkpoint", "--experimental-enable-lease-checkpoint-persist").storage().features())
                 .isEqualTo(ReplicaConfig.Features.DEFAULT);
-        assertThat(config("--experimental-enable-lease-checkpoint=false", "--max-format-level=2").storage().features())
-                .isEqualTo(new ReplicaConfig.Features(2, 0));
-        assertThatThrownBy(() -> config("--max-format-level=1")).hasMessageContaining("--max-format-level: must be between 2 and");
+        assertThat(config("--experimental-enable-lease-checkpoint=false", "--max-format-level=8").storage().features())
+                .isEqualTo(new ReplicaConfig.Features(8, 0));
+        assertThatThrownBy(() -> config("--max-format-level=7")).hasMessageContainingAll("--max-format-level: 7 is below 8",
+                "remove the flag");
     }
 
     @Test

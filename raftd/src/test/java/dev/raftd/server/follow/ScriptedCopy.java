@@ -12,7 +12,6 @@ import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.CommandCodec;
 import dev.raftd.server.kv.FollowCommand;
 import dev.raftd.server.kv.FollowState;
-import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.FoundingStore;
 import dev.raftd.server.kv.ImportedUsers;
 import dev.raftd.server.kv.KvStore;
@@ -137,8 +136,7 @@ abstract class ScriptedCopy {
 
     ApplyResult apply(Command command) {
         long index = store.appliedIndex() + 1;
-        byte[] data = CommandCodec.encode(new Proposal(new ProposalOrigin(1, 1, index), Requester.MEMBER, null, command),
-                FormatLevel.SWITCH);
+        byte[] data = CommandCodec.encode(new Proposal(new ProposalOrigin(1, 1, index), Requester.MEMBER, null, command));
         return store.apply(new Entry(1, index, EntryType.NORMAL, data));
     }
 

@@ -383,7 +383,7 @@ final class AuthStoreTest {
         assertThat(commands).hasSameSizeAs(AuthCommand.class.getPermittedSubclasses());
         for (AuthCommand command : commands) {
             Proposal proposal = new Proposal(ORIGIN, new Requester.User("x\ny", -1), null, command);
-            byte[] data = CommandCodec.encode(proposal);
+            byte[] data = CommandCodec.encode(proposal, FormatLevel.AUTH);
             assertThat(CommandCodec.decode(data)).isEqualTo(new DecodedEntry.DecodedCommand(proposal, 0, FormatLevel.AUTH));
             byte[] malformed = Arrays.copyOf(data, data.length + 1);
             assertThat(List.of(CommandText.of(data), CommandText.complete(malformed), AuthEntries.placeholder(data)))

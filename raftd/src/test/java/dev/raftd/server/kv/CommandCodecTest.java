@@ -49,7 +49,8 @@ class CommandCodecTest {
     @Test
     void theEncodingOfFormatTwoIsStable() {
         byte[] bytes = CommandCodec
-                .encode(new Proposal(new ProposalOrigin(1, 2, 3), REQUEST_IDS.getLast(), Write.put(Bytes.utf8("k"), Bytes.utf8("v"))));
+                .encode(new Proposal(new ProposalOrigin(1, 2, 3), REQUEST_IDS.getLast(), Write.put(Bytes.utf8("k"), Bytes.utf8("v"))),
+                        FormatLevel.BASE);
         assertThat(bytes).containsExactly(2, 1, 3, 0, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 1, 2, -84, 2, 1, 1, 1, 1, 'k', 0, 1, 'v', 0,
                 0, 0);
     }
@@ -65,7 +66,9 @@ class CommandCodecTest {
     @Test
     void everyPrefixAndEveryExtensionOfACommandIsMalformed() {
         for (Command command : COMMANDS) {
-            byte[] bytes = CommandCodec.encode(new Proposal(ORIGIN, REQUEST_IDS.getFirst(), command));
+            // in later formats, an announcement has an optional last field
+            int format = command instanceof Command.Announce ? FormatLevel.BASE : FormatLevel.WRITTEN_MIN;
+            byte[] bytes = CommandCodec.encode(new Proposal(ORIGIN, REQUEST_IDS.getFirst(), command), format);
             for (int length = 0; length < bytes.length; length++) {
                 assertThat(CommandCodec.decode(Arrays.copyOf(bytes, length))).isInstanceOf(DecodedEntry.Malformed.class);
             }

@@ -46,16 +46,27 @@ final class FormatLevelTest {
     @Test
     void theFirstCommandOfALevelRaisesTheStoreAndItsSnapshots() throws CodecException {
         driver.apply(put("a", "1"));
-        assertThat(StoreDriver.snapshot(driver.store)[SNAPSHOT_FORMAT_OFFSET]).isEqualTo((byte) 3);
-        driver.level = FormatLevel.LEASE_CHECKPOINTS;
+        assertThat(StoreDriver.snapshot(driver.store)[SNAPSHOT_FORMAT_OFFSET]).isEqualTo((byte) 9);
+        assertThat(StoreDriver.decode(StoreDriver.snapshot(driver.store), 7).publish().level()).isEqualTo(FormatLevel.BASE);
+        driver.level = FormatLevel.ROLLBACKS;
         driver.apply(put("b", "1"));
         driver.level = FormatLevel.BASE;
         driver.apply(put("proposed before the level rose", "1"));
         byte[] snapshot = StoreDriver.snapshot(driver.store);
-        assertThat(snapshot[SNAPSHOT_FORMAT_OFFSET]).isEqualTo((byte) 4);
+        assertThat(snapshot[SNAPSHOT_FORMAT_OFFSET]).isEqualTo((byte) 10);
         StoreState loaded = StoreDriver.decode(snapshot, 7).publish();
-        assertThat(loaded.level()).isEqualTo(FormatLevel.LEASE_CHECKPOINTS);
+        assertThat(loaded.level()).isEqualTo(FormatLevel.ROLLBACKS);
         assertThat(loaded.usage().keys()).isEqualTo(3);
+    }
+
+    @Test
+    void noImportLowersTheLevel() {
+        driver.level = FormatLevel.ROLLBACKS;
+        driver.apply(new Command.GrantLease(1, 60));
+        driver.store.importCheckpoints(List.of(new IdleLease(1, 1, 50_000)));
+        driver.store.importBumpRecord(5);
+        driver.store.follow(new FollowState.Contact(7, List.of("http://source"), 1, 1, 1));
+        assertThat(driver.store.publish().level()).isEqualTo(FormatLevel.ROLLBACKS);
     }
 
     @Test
@@ -79,7 +90,7 @@ final class FormatLevelTest {
 
     @Test
     void leaseCheckpointsAreInSnapshotsAndEndWithTheirLease() throws CodecException {
-        driver.level = FormatLevel.LEASE_CHECKPOINTS;
+        driver.level = FormatLevel.AUTH;
         for (long id = 1; id <= 4; id++) {
             driver.apply(new Command.GrantLease(id, 60));
         }

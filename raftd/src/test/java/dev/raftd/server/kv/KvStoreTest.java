@@ -436,7 +436,7 @@ class KvStoreTest {
             assertThat(view.read(new Write(List.of(all), List.of(), List.of()))).as("a read does not depend on the level")
                     .isInstanceOf(WriteResult.Applied.class);
         }
-        driver.level = FormatLevel.LEASE_CHECKPOINTS;
+        driver.level = FormatLevel.AUTH;
         assertThat(driver.applied(write).succeeded()).isTrue();
         assertThat(driver.applied(new Write(Collections.nCopies(9, all), write.operations(), List.of())).succeeded()).isTrue();
         assertThat(driver.refusal(new Write(Collections.nCopies(10, all), write.operations(), List.of())))
@@ -446,7 +446,7 @@ class KvStoreTest {
     /// The raft loop of every member would read them from disk.
     @Test
     void comparesOfAWriteReadALimitedSizeOfValues() {
-        driver.level = FormatLevel.INDEX_LIMITS;
+        driver.level = FormatLevel.AUTH;
         Compare all = new Compare(KeyRange.prefix(Bytes.utf8("k")), Compare.Relation.GREATER, new Compare.Value(Bytes.EMPTY));
         Write write = new Write(List.of(all), List.of(new Operation.Put(Bytes.utf8("done"), Bytes.EMPTY)), List.of());
         for (int i = 0; i <= 32; i++) {

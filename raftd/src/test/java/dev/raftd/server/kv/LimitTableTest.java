@@ -153,7 +153,7 @@ final class LimitTableTest {
         for (Command command : List.of(new SetLimit(BATCH.allowing(1L, 0L, Long.MAX_VALUE)),
                 new RemoveLimit(Limit.ofPrefix(Bytes.EMPTY)))) {
             Proposal proposal = new Proposal(new ProposalOrigin(1, 1, 1), new Requester.User("root", 1), null, command);
-            assertThat(CommandCodec.decode(CommandCodec.encode(proposal))).isEqualTo(new DecodedEntry.DecodedCommand(proposal, 0, 4));
+            assertThat(CommandCodec.decode(CommandCodec.encode(proposal, 4))).isEqualTo(new DecodedEntry.DecodedCommand(proposal, 0, 4));
         }
         assertThat(CommandText.of(new SetLimit(Limit.ofClient("a\nb", "c").allowing(1L, null, 3L))))
                 .isEqualTo("limit set client \"a\\nb\" with agent \"c\" rate 1 bytes 3");

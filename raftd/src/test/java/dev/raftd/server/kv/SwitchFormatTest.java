@@ -47,7 +47,8 @@ final class SwitchFormatTest {
     @MethodSource("commands")
     void aCommandHasFixedBytesAndNoOtherLengthDecodes(FollowCommand command, String kind, String fields, String text) {
         byte[] data = hex("07" + kind + HEADER + fields);
-        assertThat(CommandCodec.encode(proposal(command))).asHexString().isEqualToIgnoringCase(HexFormat.of().formatHex(data));
+        assertThat(CommandCodec.encode(proposal(command), FormatLevel.SWITCH)).asHexString()
+                .isEqualToIgnoringCase(HexFormat.of().formatHex(data));
         assertThat(((DecodedEntry.DecodedCommand) CommandCodec.decode(data)).proposal()).isEqualTo(proposal(command));
         assertThat(CommandText.of(command)).isEqualTo(text);
         for (int size = 0; size <= data.length + 1; size++) {
@@ -55,14 +56,6 @@ final class SwitchFormatTest {
         }
         data[0] = FormatLevel.FOLLOW;
         assertThat(CommandCodec.isKnown(data)).isFalse();
-    }
-
-    @Test
-    void theCommandsOfAStandbyDoNotRaiseItsLevel() {
-        for (FollowCommand command : List.of(new FollowCommand.CopyCompaction(1, 2), new FollowCommand.RequestVerification(),
-                new FollowCommand.Promote(1))) {
-            assertThat(proposal(command).levelNeeded()).isEqualTo(FormatLevel.FOLLOW);
-        }
     }
 
     @Test

@@ -58,6 +58,7 @@ class RepairMutantTest {
             Map.entry("writesBesideARunningCluster", new Expected("ONE_WRITER", 8)),
             Map.entry("takesASecondClusterForARollback", new Expected("ALARM", 36)),
             Map.entry("overlooksASibling", new Expected("ALARM", 2)),
+            Map.entry("raisesTheLevelBeyondAMember", new Expected("FORMAT_LEVEL", 1)),
             Map.entry("writesAfterARollback", new Expected("REFUSES", 2)),
             Map.entry("readsAfterARollback", new Expected("REFUSES", 2)),
             Map.entry("servesBeforeItReadsTheArchive", new Expected("REFUSES", 3)),

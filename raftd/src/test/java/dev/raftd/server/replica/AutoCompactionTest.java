@@ -207,13 +207,4 @@ class AutoCompactionTest {
         assertThat(store.publish().usage().indexBytes()).isEqualTo(140_000);
         assertThat(compaction.due(store.publish()).revision()).isZero();
     }
-
-    @ParameterizedTest
-    @CsvSource({"100000, 0, 337, false", "100000, 0, 338, true", "0, 100000, 337, false", "0, 100000, 338, true", "0, 0, 338, false"})
-    void tombstonesMustBeFreeIfDeletingAllKeysWouldNearlyFillTheStore(long quotaBytes, long indexBytesMax, int keys, boolean expected) {
-        quota(quotaBytes);
-        putSmallKeys(keys);
-        assertThat(new AutoCompaction(limits(0, false, quotaBytes, indexBytesMax), TICK_MILLIS).needsFreeTombstones(store.publish()))
-                .isEqualTo(expected);
-    }
 }

@@ -5,9 +5,6 @@ import static dev.raftd.server.replica.TestCluster.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
-import dev.raftd.api.Capacity;
-import dev.raftd.api.EarlyCompaction;
-import dev.raftd.api.TransferResponse;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.KeyRange;
@@ -21,9 +18,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/// A cluster of three reaches [FormatLevel#FREE_TOMBSTONES]. Each version and each tombstone takes 100 bytes.
+/// Large deletions in a cluster of three. Each version and each tombstone takes 100 bytes.
 final class FreeTombstonesTest {
     private static final long LIMIT_BYTES = 100_000;
     private static final int MANY_KEYS = 600;
@@ -34,7 +30,6 @@ final class FreeTombstonesTest {
     private final TestCluster cluster = new TestCluster(1);
 
     private void start(long quotaBytes, long indexBytesMax) {
-        cluster.announcesLevels = true;
         cluster.history = new ReplicaConfig.StoreLimits(600_000, 0, true, quotaBytes, ReplicaConfig.FullStore.REFUSE,
                 ReplicaConfig.ValueSettings.of(indexBytesMax, 0));
         cluster.bootstrap(3);
@@ -59,72 +54,12 @@ final class FreeTombstonesTest {
         return TestCluster.begin(reply -> cluster.replica(leader).requests().write(delete, null, reply));
     }
 
-    private void restart(long id, int levelMax) {
-        cluster.kill(id);
-        cluster.nodes.get(id).features = new ReplicaConfig.Features(levelMax, 5_000);
-        cluster.start(id);
-        cluster.tick(5 * ELECTION_TICKS);
-    }
-
-    private int level() {
-        return cluster.store(cluster.leader()).level();
-    }
-
     private void assertKeysAreReadable(long member, long revision) {
         assertThat(cluster.store(member).position().compacted()).isZero();
         try (StoreView view = cluster.view(member)) {
             assertThat(view.get(key(0))).isNull();
             assertThat(IntStream.range(0, MANY_KEYS)).allMatch(i -> view.version(key(i), revision) != null);
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"100000, 0", "0, 100000"})
-    void theLevelRisesOnlyWhenDeletingTheKeysCouldFillTheStore(long quotaBytes, long indexBytesMax) {
-        start(quotaBytes, indexBytesMax);
-        putKeys(200);
-        assertThat(level()).isEqualTo(FormatLevel.AUTOMATIC_MAX);
-        putKeys(300);
-        assertThat(cluster.nodes.values())
-                .allSatisfy(node -> assertThat(node.levels).containsExactly(FormatLevel.AUTOMATIC_MAX, FormatLevel.FREE_TOMBSTONES));
-    }
-
-    /// An older release and `--max-format-level` both lower the level that a member announces.
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aMemberThatSupportsOnlyTheLevelBeforeHoldsIt(boolean leads) {
-        start(0, LIMIT_BYTES);
-        restart(3, FormatLevel.SWITCH);
-        ok(cluster.<TransferResponse>ask(reply -> cluster.replica(cluster.leader()).requests().transfer(leads ? 3 : 1, reply)));
-        putKeys(MANY_KEYS);
-        assertThat(level()).isEqualTo(FormatLevel.AUTOMATIC_MAX);
-        restart(3, FormatLevel.FREE_TOMBSTONES);
-        assertThat(level()).isEqualTo(FormatLevel.FREE_TOMBSTONES);
-    }
-
-    @Test
-    void aStoppedMemberHoldsTheLevel() {
-        start(0, LIMIT_BYTES);
-        long stopped = cluster.follower();
-        cluster.kill(stopped);
-        cluster.tick(5 * ELECTION_TICKS);
-        putKeys(MANY_KEYS);
-        assertThat(level()).isEqualTo(FormatLevel.AUTOMATIC_MAX);
-        cluster.start(stopped);
-        cluster.until("the new level", () -> cluster.store(stopped).level() == FormatLevel.FREE_TOMBSTONES);
-    }
-
-    @Test
-    void belowTheLevelALargeDeletionStillMakesRoomByACompaction() {
-        start(0, LIMIT_BYTES);
-        restart(3, FormatLevel.SWITCH);
-        long before = putKeys(MANY_KEYS);
-        beginDeletion(cluster.leader());
-        cluster.tick(ELECTION_TICKS);
-        assertThat(cluster.store(1).position().compacted()).isEqualTo(before + 1);
-        assertThat(cluster.replica(cluster.leader()).instruments().counters().earlyCompaction)
-                .hasValue(new EarlyCompaction(before + 1, Capacity.INDEX, 200L * MANY_KEYS, false));
-        cluster.put(1, "x", "");
     }
 
     @ParameterizedTest

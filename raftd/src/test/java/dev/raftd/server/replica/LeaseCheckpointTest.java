@@ -28,7 +28,6 @@ final class LeaseCheckpointTest {
     private final TestCluster cluster = new TestCluster(1);
 
     private void start(ReplicaConfig.Features features) {
-        cluster.announcesLevels = true;
         for (long id = 1; id <= 3; id++) {
             cluster.addNode(id, SimDisks.fresh());
             cluster.nodes.get(id).features = features;

@@ -11,17 +11,11 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.KeyValue;
 import dev.raftd.api.WriteResponse;
-import dev.raftd.raftpb.Entry;
-import dev.raftd.raftpb.EntryType;
-import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.ReleaseArchives;
-import dev.raftd.server.kv.CommandCodec;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.kv.PlannedRole;
-import dev.raftd.server.kv.Proposal;
-import dev.raftd.server.kv.ProposalOrigin;
 import dev.raftd.server.kv.RequestId;
 import dev.raftd.server.kv.SnapshotEncoder;
 import dev.raftd.server.kv.StoreView;
@@ -106,7 +100,7 @@ final class LegacyDataTest {
                 .readAll());
         awaitUpgrade();
         assertEqualStores(expected);
-        assertThat(cluster.store(first).level()).isEqualTo(FormatLevel.LEASE_CHECKPOINTS);
+        assertThat(cluster.store(first).level()).isEqualTo(FormatLevel.WRITTEN_MIN);
         long revision = cluster.store(first).revision();
         assertThat(revision).isGreaterThanOrEqualTo(expected.stream().mapToLong(KeyValue::modRevision).max().orElseThrow());
         assertThat(cluster.put(last, "next", "v").revision()).isEqualTo(revision + 1);
@@ -166,15 +160,6 @@ final class LegacyDataTest {
         try (Stream<Path> snapshots = Files.list(data.resolve("m1/snap"))) {
             assertThat(snapshots).isEmpty();
         }
-    }
-
-    @Test
-    void aCommandOfTheBaseLevelIsNotAcceptedBeforeTheLevelHasRisen() throws IOException {
-        open("77fb2349-more", "mixed", 1);
-        byte[] data = CommandCodec.encode(new Proposal(new ProposalOrigin(4, 1, 1), null, TestCluster.put("k", "v").command()));
-        cluster.replica(1).received(
-                Message.builder(MessageType.MSG_PROP).from(4).to(1).entries(List.of(Entry.proposal(EntryType.NORMAL, data))).build());
-        assertThat(cluster.replica(1).instruments().counters().unreadableProposals.sum()).isEqualTo(1);
     }
 
     @Test

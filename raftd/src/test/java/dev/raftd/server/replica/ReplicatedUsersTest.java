@@ -5,23 +5,18 @@ import static dev.raftd.server.replica.TestCluster.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
-import dev.raftd.api.ErrorCode;
 import dev.raftd.api.LogResponse;
-import dev.raftd.api.Outcome;
 import dev.raftd.server.kv.AuthCommand;
 import dev.raftd.server.kv.AuthRefusal;
 import dev.raftd.server.kv.AuthState;
 import dev.raftd.server.kv.Command;
-import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.KeyPermission;
 import dev.raftd.server.kv.Operation;
 import dev.raftd.server.kv.Requester;
 import dev.raftd.server.kv.SecretHash;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.kv.WriteResult;
-import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
-import dev.raftd.server.storage.SimDisks;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -61,7 +56,6 @@ final class ReplicatedUsersTest {
     }
 
     private void startWithUsers() {
-        cluster.announcesLevels = true;
         cluster.limits = new ReplicaConfig.ReplicaLimits(50, 10_000, new ReplicaConfig.Compaction(40_000, 5), 1_000,
                 new ReplicaConfig.KeptReadys(100, 1 << 20), new ReplicaConfig.FlowControl(256, 1 << 20, 256L << 20), 20_000);
         cluster.bootstrap(3);
@@ -200,22 +194,9 @@ final class ReplicatedUsersTest {
     }
 
     @Test
-    void usersWaitUntilAllMembersSupportThem() {
-        cluster.announcesLevels = true;
-        cluster.addNode(3, SimDisks.fresh());
-        cluster.nodes.get(3L).features = new ReplicaConfig.Features(FormatLevel.BASE, 5_000);
+    void theFirstUserNeedsOnlyAMajority() {
         cluster.bootstrap(3);
-        AuthCommand add = new AuthCommand.AddRole("app");
-        Failure failure = TestCluster.failure(send(1, Requester.ANONYMOUS, add));
-        assertThat(failure.code()).isEqualTo(ErrorCode.UPGRADE_PENDING);
-        assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-        assertThat(cluster.store(1).level()).isEqualTo(FormatLevel.BASE);
-
-        cluster.kill(3);
-        TestCluster.PendingReply<CommandResult> held = TestCluster.begin(reply -> cluster.replica(1).requests().write(add, null, reply));
-        cluster.nodes.get(3L).features = ReplicaConfig.Features.DEFAULT;
-        cluster.start(3);
-        cluster.until("the response", () -> held.answer() != null);
-        assertApplied(held.answer());
+        cluster.kill(cluster.follower());
+        assertApplied(send(cluster.leader(), Requester.ANONYMOUS, new AuthCommand.AddRole("app")));
     }
 }

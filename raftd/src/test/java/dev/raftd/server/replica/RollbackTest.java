@@ -20,7 +20,6 @@ final class RollbackTest {
     private final TestCluster cluster = new TestCluster(1);
 
     RollbackTest() {
-        cluster.announcesLevels = true;
         cluster.bootstrap(3);
         cluster.tick(ELECTION_TICKS);
         cluster.put(1, "k", "old");

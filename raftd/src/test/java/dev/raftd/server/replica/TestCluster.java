@@ -139,8 +139,6 @@ final class TestCluster {
     Predicate<Message> repeats = message -> false;
     /// Messages that are delayed.
     Predicate<Message> holds = message -> false;
-    /// Whether members learn each other's format level, as they do from a handshake. Raising the level can take an additional entry.
-    boolean announcesLevels;
     long clusterId = 42;
     PeerProbe probe = PeerProbe.NONE;
     /// What each transport reports about its connections.
@@ -360,7 +358,7 @@ final class TestCluster {
         boolean passes = to != null && to.replica != null && !to.replica().isRemoved(d.from) && !cut.contains(new Link(d.from, d.to))
                 && !drops.test(d.message)
                 && members.get(d.to) != null;
-        if (passes && announcesLevels) {
+        if (passes) {
             to.replica().peerSupports(d.from, from.replica().supportedLevel());
         }
         if (passes && repeats.test(d.message)) {

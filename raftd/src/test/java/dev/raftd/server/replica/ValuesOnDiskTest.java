@@ -278,7 +278,6 @@ class ValuesOnDiskTest {
 
     @Test
     void theSmallestLimitOnTheIndexAppliesToAllMembers() {
-        cluster.announcesLevels = true;
         start(3, NEVER, 0, 0);
         long small = cluster.follower();
         cluster.kill(small);

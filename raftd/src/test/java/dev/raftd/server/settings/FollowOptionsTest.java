@@ -29,7 +29,7 @@ final class FollowOptionsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"--follow=a:2379 | does not start with http://", "--follow=unix://etcd:1 | is a Unix socket",
-            "--follow=http://root:secret@a:1 | must not contain a login", "--follow=http://a:1 --max-format-level=5 | needs format level 6",
+            "--follow=http://root:secret@a:1 | must not contain a login",
             "--follow=http://a:1 --force-new-cluster | mutually exclusive", "--follow=http://a:1 --follow-user=root | set both or neither",
             "--follow=https://a:1 --follow-cert-file=c.pem | add --follow-key-file"})
     void aWrongSettingIsExplained(String args, String message) {

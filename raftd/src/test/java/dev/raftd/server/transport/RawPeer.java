@@ -41,6 +41,7 @@ final class RawPeer implements AutoCloseable {
         headers.put("Raftd-Incarnation", String.format("%016x/%d/%016x", from, run, run));
         headers.put("Raftd-Number", Long.toString(number));
         headers.put("Raftd-Last-Index", "0");
+        headers.put("Raftd-Format-Level", "8");
         headers.put("Expect", "100-continue");
         return headers;
     }
