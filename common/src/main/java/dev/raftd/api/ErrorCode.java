@@ -77,7 +77,7 @@ public enum ErrorCode {
     ARCHIVE_UNREADABLE(503, "check the archive with 'raftctl status' and 'raftctl backup verify'"),
     SOURCE_UNAVAILABLE(503,
             "see 'raftctl follow status'; if the source is down, a serializable read (raftctl: --serializable) returns the copy's data"),
-    UPGRADE_PENDING(503, "start all members, and upgrade those that run an earlier release; 'raftctl status' shows them"),
+    UPGRADE_PENDING(503, "upgrade the members that run an earlier release, and remove --max-format-level; 'raftctl status' shows them"),
     NO_SPACE(507, "free disk space on the member"),
     STORE_FULL(507, "delete keys and compact, or on all members raise --quota for the data, or set a larger heap for the index");
 

@@ -15,7 +15,7 @@ public final class StoreTally {
     private static final int USERS_TABLE = 13;
     private static final int ROLES_TABLE = 14;
     private static final int KEY_RECORD = 3;
-    /// The format of release 77fb2349.
+    /// The snapshot format of level 1.
     private static final int OLDEST_FORMAT = 2;
     private static final int OLDEST_KEY_RECORD = 2;
     private static final int NEWEST_FORMAT = 10;

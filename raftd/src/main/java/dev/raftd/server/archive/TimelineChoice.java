@@ -193,7 +193,8 @@ final class TimelineChoice {
         long id = ancestry.tenures().reversed().stream().limit(1)
                 .filter(own -> own.term() == term && !own.isInherited() && !TenureIds.isExclusion(own))
                 .mapToLong(Tenure::id).findFirst().orElse(TenureIds.of(environment.newId(), target.location()));
-        source.commit(new TimelineCommand.BeginTenure(TenureIds.exclusion(environment.newId()), id, term, ancestry.archivedMillis(), List.of()));
+        source.commit(
+                new TimelineCommand.BeginTenure(TenureIds.exclusion(environment.newId()), id, term, ancestry.archivedMillis(), List.of()));
         LOG.warn("this cluster stays out of the archive {}, because {}", target.location(), out.reason());
         return excluded();
     }

@@ -6,7 +6,6 @@ import dev.raftd.api.RevisionResponse;
 import dev.raftd.server.follow.CopyDriver;
 import dev.raftd.server.kv.CommandText;
 import dev.raftd.server.kv.FollowCommand;
-import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;

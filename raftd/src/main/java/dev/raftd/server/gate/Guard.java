@@ -25,9 +25,7 @@ import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
 import java.nio.ByteBuffer;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Hands out the replica only for an action that the policy allows, and reports refusals to the audit log. Thread-safe.

@@ -4,7 +4,6 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Limit;
 import dev.raftd.api.LimitsResponse;
 import dev.raftd.server.kv.CommandText;
-import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.LimitCommand;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.reply.Failure;

@@ -1,5 +1,6 @@
 package dev.raftd.server.kv;
 
+import dev.raftd.server.legacy.LegacyCommand;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import dev.raftd.Invariant;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 ///       kinds 26 to 34       see [FollowCodec]                                                                  since format 6
 ///       kinds 35 to 39       see [FollowCodec]                                                                  since format 7
 ///
-/// The format is a [FormatLevel]. [LegacyCodec] reads format 1.
+/// The format is a [FormatLevel]. [LegacyCommand] reads format 1.
 ///
 /// Fixed-size integers are little-endian, other numbers are protobuf varints, and byte strings are prefixed with their length. Trailing
 /// bytes make a command invalid.
@@ -187,7 +188,9 @@ public final class CommandCodec {
             return false;
         }
         int format = data[0] & 0xff;
-        return format == FormatLevel.LEGACY ? LegacyCodec.isKnown(data[1]) : format <= FormatLevel.NEWEST && format >= firstFormat(data[1]);
+        return format == FormatLevel.LEGACY
+                ? LegacyCommand.isKnown(data[1])
+                : format <= FormatLevel.NEWEST && format >= firstFormat(data[1]);
     }
 
     /// Whether the data has the kind of a [Command.Compact]. The rest of the command may still be invalid.
@@ -285,7 +288,7 @@ public final class CommandCodec {
             long incarnation = in.readFixed64();
             ProposalOrigin origin = new ProposalOrigin(in.readUInt64(), incarnation, sequence);
             if (format == FormatLevel.LEGACY) {
-                return decoded(in, LegacyCodec.read(origin, bytes[1], in), 0, format);
+                return decoded(in, LegacyStore.proposal(origin, LegacyCommand.read(bytes[1], in)), 0, format);
             }
             int tag = in.readRawByte();
             Requester requester = format >= FormatLevel.AUTH ? requester(tag, in) : Requester.ANONYMOUS;

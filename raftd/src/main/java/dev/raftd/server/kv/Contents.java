@@ -1,5 +1,6 @@
 package dev.raftd.server.kv;
 
+import dev.raftd.server.legacy.LegacyReplay;
 import dev.raftd.api.Bytes;
 import dev.raftd.server.kv.Evaluation.StoreChange;
 import dev.raftd.server.mvcc.KeyVersion;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes keys and system table rows to the storage engine, and keeps the sum of their hashes: see [StateHash]. [ProposalTable] maintains
 /// its own rows.
-final class Contents {
+final class Contents implements LegacyReplay.ReplayTarget {
     private final Versions versions;
     private long hash;
 
@@ -53,8 +54,8 @@ final class Contents {
         versions.add(change.after());
     }
 
-    /// See [Versions#replace].
-    void replace(@Nullable VersionMetadata before, KeyVersion after) {
+    @Override
+    public void replace(@Nullable VersionMetadata before, KeyVersion after) {
         hash += after.hash() - (before == null ? 0 : before.hash());
         versions.replace(after);
     }
@@ -64,7 +65,8 @@ final class Contents {
         return versions.row(table, id);
     }
 
-    void set(SystemTable table, Bytes id, @Nullable Bytes row) {
+    @Override
+    public void set(SystemTable table, Bytes id, @Nullable Bytes row) {
         Bytes before = versions.row(table, id);
         hash += (row == null ? 0 : StateHash.of(table, id, row)) - (before == null ? 0 : StateHash.of(table, id, before));
         versions.set(table, id, row);

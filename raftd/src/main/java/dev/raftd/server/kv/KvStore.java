@@ -1,5 +1,6 @@
 package dev.raftd.server.kv;
 
+import dev.raftd.server.legacy.LegacyResult;
 import dev.raftd.InvariantError;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.Limit;
@@ -61,7 +62,7 @@ public final class KvStore {
     private boolean hasCorruptAlarm;
     private int level;
     /// Null unless the store is at [FormatLevel#LEGACY].
-    private @Nullable LegacyReplay legacy;
+    private @Nullable LegacyStore legacy;
 
     /// An empty store, before entry 1.
     public KvStore() {
@@ -94,7 +95,7 @@ public final class KvStore {
         }
         follow = new FollowTable(this, versions, contents);
         if (level == FormatLevel.LEGACY) {
-            legacy = new LegacyReplay(versions, contents);
+            legacy = new LegacyStore(versions, contents);
             hash = legacyHash();
         }
     }
@@ -279,7 +280,7 @@ public final class KvStore {
             // only the first command of a log shows that the store did not start at the base level
             level = FormatLevel.LEGACY;
             FormatLevel.set(contents, level);
-            legacy = new LegacyReplay(versions, contents);
+            legacy = new LegacyStore(versions, contents);
         }
         if (legacy == null || legacy.hasEnded()) {
             return new ApplyResult.NewerFormat(FormatLevel.LEGACY, "command format 1 after commands in a later format");
@@ -385,11 +386,11 @@ public final class KvStore {
 
     /// Returns null unless the idempotency key was used at [FormatLevel#LEGACY] and is still remembered.
     private @Nullable ApplyResult answerLegacyRepeat(Entry e, Proposal p, RequestId.IdempotencyKey id) {
-        LegacyResult original = legacy == null ? LegacyResult.find(contents, id.key()) : null;
+        LegacyResult original = legacy == null ? LegacyResult.find(versions, id.key()) : null;
         if (original == null || original.index() < e.index() - IdempotencyTable.ENTRIES_KEPT) {
             return null;
         }
-        WriteResult result = original.repeat(p.command());
+        WriteResult result = LegacyStore.repeat(original, p);
         return result == null
                 ? refused(e, p, StoreRefusal.REQUEST_ID_REUSED)
                 : new ApplyResult.AppliedWrite(p.origin(), original.index(), original.term(), result);

@@ -1,5 +1,6 @@
 package dev.raftd.server.kv;
 
+import dev.raftd.server.legacy.LegacySnapshot;
 import com.google.protobuf.CodedInputStream;
 import dev.raftd.api.Bytes;
 import dev.raftd.raftpb.CodecException;
@@ -126,7 +127,9 @@ public final class SnapshotDecoder {
     public KvStore finish() throws CodecException {
         require(ended && pendingSize == 0, "the snapshot is incomplete");
         if (legacy != null) {
-            return legacy.finish();
+            KvStore store = new KvStore(legacy.loader().finish(), legacy.position(), legacy.loader().keysHash());
+            store.publish();
+            return store;
         }
         Versions versions = loader.finish();
         KvStore store;
@@ -209,7 +212,7 @@ public final class SnapshotDecoder {
         require(format >= oldest && !isNewerFormat(), "unsupported snapshot format " + format + "; this program supports formats " + oldest
                 + " to " + FormatLevel.snapshotFormat(FormatLevel.NEWEST));
         if (format == oldest) {
-            legacy = new LegacySnapshot(in);
+            legacy = LegacyStore.snapshot(in);
             return;
         }
         long revision = in.readUInt64();

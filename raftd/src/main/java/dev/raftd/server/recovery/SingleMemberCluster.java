@@ -96,25 +96,4 @@ public final class SingleMemberCluster {
         ConfState state = member.configurations().getLast().state();
         return state.voters().equals(List.of(member.id())) && state.votersOutgoing().isEmpty() && state.learners().isEmpty();
     }
-
-    /// The name under which release cf918151 prepared the new cluster beside the data directory, before it swapped the two.
-    public static String beside(String name) {
-        return name + ".force-new-cluster";
-    }
-
-    /// Completes a swap that release cf918151 left unfinished, or discards the new cluster if the swap had not begun.
-    ///
-    /// @param hasMember whether the data directory still holds the member, which may have kept using it
-    public static void finishBeside(Disk parent, String name, boolean hasMember) {
-        String target = hasMember ? beside(name) + ".tmp" : name;
-        try {
-            parent.rename(beside(name), target);
-            parent.sync();
-            if (hasMember) {
-                DataDirRewrite.clear(parent.directory(target));
-            }
-        } catch (IOException e) {
-            throw StorageException.of(e, "cannot rename " + parent.path(beside(name)) + " to " + parent.path(target));
-        }
-    }
 }

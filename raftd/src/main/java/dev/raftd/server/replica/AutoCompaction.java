@@ -5,7 +5,6 @@ import dev.raftd.api.Capacity;
 import dev.raftd.api.EarlyCompaction;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.mvcc.Usage;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when the leader compacts the store, and at which revision. Confined to the raft loop.

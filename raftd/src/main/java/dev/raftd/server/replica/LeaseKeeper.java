@@ -4,7 +4,6 @@ import dev.raftd.Invariant;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.FollowState;
-import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.Lease;
 import dev.raftd.server.kv.StoreRefusal;
 import dev.raftd.server.kv.StoreView;

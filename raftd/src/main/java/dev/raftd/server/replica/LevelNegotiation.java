@@ -7,11 +7,9 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.reply.Failure;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +64,8 @@ final class LevelNegotiation {
     }
 
     static Failure refusal(int needed, String reason) {
-        return Failure.notApplied(ErrorCode.UPGRADE_PENDING, "this request needs format level " + needed + " on all members, but " + reason);
+        return Failure.notApplied(ErrorCode.UPGRADE_PENDING,
+                "this request needs format level " + needed + " on all members, but " + reason);
     }
 
     /// Reports a level that is new to this process.

@@ -4,7 +4,6 @@ import dev.raftd.api.StatusResponse;
 import dev.raftd.raft.ElectionTimeouts;
 import dev.raftd.raft.Logger;
 import dev.raftd.server.kv.FormatLevel;
-import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.memory.MemoryPlan;
 import dev.raftd.server.mvcc.KeyVersion;
 import java.time.InstantSource;

@@ -1,7 +1,6 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.api.EarlyCompaction;
-import dev.raftd.api.ErrorCode;
 import dev.raftd.condition.Conditions;
 import dev.raftd.condition.Effects;
 import dev.raftd.condition.MemberCondition;
@@ -15,7 +14,6 @@ import dev.raftd.server.kv.MemberInfo;
 import dev.raftd.server.kv.StoreAlarm;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.reply.Failure;
 import dev.raftd.server.storage.Identity;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -11,9 +11,7 @@ import dev.raftd.server.http.BadRequestException;
 import dev.raftd.server.http.ClientRequest;
 import dev.raftd.server.http.Exchange;
 import dev.raftd.server.http.JsonBodies;
-import dev.raftd.server.http.LeaderProxy;
 import dev.raftd.server.http.Query;
-import dev.raftd.server.reply.Reply;
 import org.jspecify.annotations.Nullable;
 
 /// Lists, sets and removes the limits on clients and prefixes. A request that sets one is forwarded to the leader.

@@ -9,9 +9,7 @@ import static dev.raftd.server.settings.SettingTable.FOLLOW_TRUSTED_CA_FILE;
 import static dev.raftd.server.settings.SettingTable.FOLLOW_USER;
 import static dev.raftd.server.settings.SettingTable.FORCE_NEW_CLUSTER;
 import static dev.raftd.server.settings.SettingTable.I_ACCEPT_PLAINTEXT;
-import static dev.raftd.server.settings.SettingTable.MAX_FORMAT_LEVEL;
 
-import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.source.SourceAccess;
 import dev.raftd.server.tls.TlsProtocols;

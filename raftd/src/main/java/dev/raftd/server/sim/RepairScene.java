@@ -6,7 +6,6 @@ import static dev.raftd.server.sim.RepairWorld.check;
 import dev.raftd.api.Bytes;
 import dev.raftd.server.kv.AuthCommand;
 import dev.raftd.server.kv.AuthState;
-import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.kv.Requester;
 import dev.raftd.server.kv.SecretHash;

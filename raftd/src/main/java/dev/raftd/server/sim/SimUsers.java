@@ -5,7 +5,6 @@ import dev.raftd.server.kv.AuthCommand;
 import dev.raftd.server.kv.AuthState;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.Compare;
-import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.KeyPermission;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.Operation;

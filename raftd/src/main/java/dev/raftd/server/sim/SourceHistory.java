@@ -10,7 +10,6 @@ import dev.raftd.server.kv.AuthState;
 import dev.raftd.server.kv.AuthUser;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.CommandCodec;
-import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.ImportedUsers;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.KvStore;

@@ -1,5 +1,10 @@
 package dev.raftd.server.startup;
 
+import dev.raftd.server.legacy.OldDirectories;
+import dev.raftd.server.storage.Disk;
+import dev.raftd.server.storage.DataDirRewrite;
+import dev.raftd.server.storage.StorageException;
+import java.io.IOException;
 import dev.raftd.server.archive.ArchiveProbe;
 import dev.raftd.server.archive.ArchiveSettings;
 import dev.raftd.server.archive.ArchiveTarget;
@@ -24,15 +29,32 @@ record ForcedCluster(Path dir, @Nullable ArchiveSettings archive) {
 
     boolean hasUnfinishedSwap() {
         return dir.getParent() != null
-                && RealDisk.exists(dir.resolveSibling(SingleMemberCluster.beside(String.valueOf(dir.getFileName()))));
+                && RealDisk.exists(dir.resolveSibling(OldDirectories.swapName(String.valueOf(dir.getFileName()))));
     }
 
     void finish() throws RecoveryException {
         if (hasUnfinishedSwap()) {
-            SingleMemberCluster.finishBeside(RealDisk.open(Objects.requireNonNull(dir.getParent())), String.valueOf(dir.getFileName()),
-                    RealDisk.exists(dir.resolve("identity")));
+            finishSwap(RealDisk.open(Objects.requireNonNull(dir.getParent())));
         } else {
             log(SingleMemberCluster.finish(RealDisk.open(dir), Founders.newClusterId(), TargetDirectory.now(), earlierRevision()));
+        }
+    }
+
+    /// Completes the swap of [OldDirectories#swapName]. If the data directory still holds the member, which may have kept using it, the
+    /// swap had not begun, and the new cluster is discarded.
+    private void finishSwap(Disk parent) {
+        String name = String.valueOf(dir.getFileName());
+        String prepared = OldDirectories.swapName(name);
+        boolean hasMember = RealDisk.exists(dir.resolve("identity"));
+        String target = hasMember ? prepared + ".tmp" : name;
+        try {
+            parent.rename(prepared, target);
+            parent.sync();
+            if (hasMember) {
+                DataDirRewrite.clear(parent.directory(target));
+            }
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot rename " + parent.path(prepared) + " to " + parent.path(target));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.raftd.server.startup;
 
+import dev.raftd.server.legacy.OldDirectories;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.server.archive.ArchiveFinding;
@@ -122,9 +123,8 @@ public final class RealHost implements StartHost {
 
     @Override
     public Surroundings surroundings() {
-        // release cf918151 read `data-dir: null` and an empty ETCD_NAME literally
         boolean mayBeMisplaced = options.hasDefaultDirectory && config.cluster().named() != null && !RealDisk.exists(dir);
-        Path misplaced = Stream.of("null", "~", ".etcd").map(name -> Path.of(name).toAbsolutePath())
+        Path misplaced = OldDirectories.MISPLACED.stream().map(name -> Path.of(name).toAbsolutePath())
                 .filter(other -> mayBeMisplaced && RealDisk.exists(other.resolve("identity"))).findFirst().orElse(null);
         return new Surroundings(misplaced, new ForcedCluster(dir, config.backup()).hasUnfinishedSwap(),
                 EtcdDataDir.describe(dir, options.walDir, restoreOptions()));

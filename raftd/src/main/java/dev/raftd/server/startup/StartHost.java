@@ -1,5 +1,6 @@
 package dev.raftd.server.startup;
 
+import dev.raftd.server.legacy.OldDirectories;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.incarnation.Occupant;
@@ -24,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The machine on which a member starts: the real one, or a simulated one. It decides nothing. Its methods block.
 public interface StartHost {
-    /// What other programs and earlier releases have left.
+    /// What etcd has left, and the leftovers that [OldDirectories] describes.
     ///
-    /// @param misplaced         where release cf918151 has put the default data directory, if that is missing
-    /// @param hasUnfinishedSwap whether that release has left the result of `--force-new-cluster` beside the directory
+    /// @param misplaced         where the default data directory has ended up, if it is missing
+    /// @param hasUnfinishedSwap whether the result of `--force-new-cluster` is beside the directory
     record Surroundings(@Nullable Path misplaced, boolean hasUnfinishedSwap, EtcdDataDir.@Nullable Finding etcd) {}
 
     /// For how long the peer port of a waiting member has been open without a running member connecting, and whether one ever did.

@@ -1,5 +1,6 @@
 package dev.raftd.server.startup;
 
+import java.util.Set;
 import dev.raftd.MemberIds;
 import dev.raftd.quorum.MajorityConfig;
 import dev.raftd.server.process.LostDataException;
@@ -29,8 +30,8 @@ record SuccessorRules(StartSettings settings, StartPlan.AskSuccessors asked, Map
                     + MemberIds.member(asked.formerId()) + " has run at this peer URL", asked.formerId(), settings.dir());
         }
         // the default proves nothing, because a running member with a numeric id no longer needs its token
-        long defaultToken = DerivedIds.token(ClusterConfig.TOKEN_WITH_IDS);
-        boolean hasOtherToken = asked.hasOtherToken() || !urls(isOld.and(peer -> peer.tokenHash() != defaultToken)).isEmpty();
+        Set<Long> unknown = Set.of(0L, DerivedIds.token(ClusterConfig.TOKEN_WITH_IDS));
+        boolean hasOtherToken = asked.hasOtherToken() || !urls(isOld.and(peer -> !unknown.contains(peer.tokenHash()))).isEmpty();
         int size = cluster.peers().size();
         // if the token may be the same, a majority may have lost its data while a silent member has it
         int needed = hasOtherToken ? MajorityConfig.quorum(size) : size;

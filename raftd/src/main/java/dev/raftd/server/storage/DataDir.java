@@ -1,5 +1,6 @@
 package dev.raftd.server.storage;
 
+import dev.raftd.server.legacy.OldDirectories;
 import dev.raftd.Invariant;
 import dev.raftd.MemberIds;
 import dev.raftd.server.storage.StorageException.Damage;
@@ -18,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 ///     LOCK        locked while raftd is running, like `peers`, which clean-up jobs do not take for an unused file
 ///     identity    member, cluster, format version, checksum; written last when the directory is created
-///     incarnation the directory id, the start counter, and recent start ids
-///     epoch       takes the place of `incarnation` in a directory that release 77fb2349 created
+///     incarnation the directory id, the start counter, and recent start ids; see also [OldDirectories#incarnationFile]
 ///     peers       the known incarnations of the other members
 ///     exit        why the last process exited, for display; missing while a process is running
 ///     incidents   recent incidents of this member, for display
@@ -39,12 +39,11 @@ public final class DataDir implements AutoCloseable {
     static final String LOCK = "LOCK";
     static final String IDENTITY = "identity";
     static final String INCARNATION = "incarnation";
-    private static final String EPOCH = "epoch";
     static final String PEERS = "peers";
     private static final String EXIT = "exit";
     private static final int NOTE_BYTES_MAX = 4 << 20;
     private static final String REMOVED = "removed";
-    /// The version of a new directory, which every release opens.
+    /// The version of a new directory, until its store has a format level.
     private static final int VERSION_MIN = 1;
     /// The newest version; see [#raiseVersion].
     private static final int VERSION = 8;
@@ -317,9 +316,8 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
-    /// `epoch` wins if both files exist. Release cf918151 overlooks it and creates a new directory id, which the other members reject.
     private String incarnationFile() throws IOException {
-        return root.list().stream().anyMatch(f -> f.name().equals(EPOCH)) ? EPOCH : INCARNATION;
+        return OldDirectories.incarnationFile(root.list().stream().map(Disk.FileSize::name).toList(), INCARNATION);
     }
 
     /// Opens the file that stores the known incarnations of the other members. The file is initially empty.

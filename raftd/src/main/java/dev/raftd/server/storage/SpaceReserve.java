@@ -56,7 +56,7 @@ final class SpaceReserve {
         return reserve;
     }
 
-    /// Releases up to 0.5.0 wrote zeros. The file holds no data, so an unreadable one is replaced, too.
+    /// A reserve of zeros may take no space. The file holds no data, so an unreadable one is replaced, too.
     private static boolean isRandom(Disk root) {
         ByteBuffer start = ByteBuffer.allocate(Long.BYTES);
         try (DiskFile file = root.open(NAME, Disk.OpenMode.READ)) {

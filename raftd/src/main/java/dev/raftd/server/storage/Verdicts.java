@@ -1,5 +1,6 @@
 package dev.raftd.server.storage;
 
+import dev.raftd.server.legacy.OldDirectories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -8,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Stores the faults of this member's data that only other processes can reveal, so that a restart does not forget them. Thread-safe.
 ///
-/// A verdict holds iff its file exists, except for [#NO_VERDICT]. So a torn or unreadable file still counts. The files are in `wal/`,
-/// because every release moves or deletes all of that directory when it replaces the data, even a release that does not know them.
+/// A verdict holds iff its file exists, except for [OldDirectories#isFalseVerdict]. So a torn or unreadable file still counts. The files are in `wal/`,
+/// because all of that directory is moved or deleted when the data is replaced.
 public final class Verdicts {
     /// What is wrong with the data.
     public enum Kind {
@@ -29,8 +30,6 @@ public final class Verdicts {
     }
 
     private static final Pattern READABLE = Pattern.compile("[ -~]{1,2000}");
-    /// Release 0.5.0 stored this as a verdict on the store after a single handshake, although nothing was wrong with the store.
-    private static final Pattern NO_VERDICT = Pattern.compile("member \\S+ has founded a second cluster: .*");
 
     private final Disk wal;
     private final SpaceReserve reserve;
@@ -78,7 +77,7 @@ public final class Verdicts {
             if (text == null || !READABLE.matcher(text).matches()) {
                 return describe(kind);
             }
-            return NO_VERDICT.matcher(text).matches() ? null : text;
+            return OldDirectories.isFalseVerdict(text) ? null : text;
         } catch (StorageException e) {
             return describe(kind);
         }

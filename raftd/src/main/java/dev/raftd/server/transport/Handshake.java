@@ -74,7 +74,7 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
             int version = Integer.parseInt(singleValue(headers, VERSION_HEADER));
             Incarnation current = incarnation(headers, INCARNATION_HEADER);
             Incarnation known = headers.contains(KNOWN_HEADER) ? incarnation(headers, KNOWN_HEADER) : null;
-            int level = headers.contains(LEVEL_HEADER) ? Integer.parseInt(singleValue(headers, LEVEL_HEADER)) : FormatLevel.BASE;
+            int level = Integer.parseInt(singleValue(headers, LEVEL_HEADER));
             long lastIndex = number(headers, LAST_INDEX_HEADER);
             return new Handshake(version, singleValue(headers, CLUSTER_HEADER), number(headers, FROM_HEADER), number(headers, TO_HEADER),
                     new IncarnationHistory(current, previousIds(headers)), number(headers, NUMBER_HEADER), known, level, url(headers),

@@ -91,7 +91,7 @@ public final class MemoryPort {
 
     public Hello hello(long peer) {
         return new Hello(new Handshake(Handshake.VERSION, config.clusterId(), config.id(), peer, knownPeers.self(), ++handshakes,
-                knownPeers.of(peer), FormatLevel.BASE, view.address().announced(directory.peers().ownUrl()), view.lastIndexAtStart()));
+                knownPeers.of(peer), FormatLevel.NEWEST, view.address().announced(directory.peers().ownUrl()), view.lastIndexAtStart()));
     }
 
     /// Called when a peer has rejected a handshake of this member.

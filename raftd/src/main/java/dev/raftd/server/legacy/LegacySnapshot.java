@@ -1,16 +1,18 @@
-package dev.raftd.server.kv;
+package dev.raftd.server.legacy;
 
+import java.util.function.Function;
+import dev.raftd.server.mvcc.KeyVersion;
+import org.jspecify.annotations.Nullable;
 import com.google.protobuf.CodedInputStream;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
 import dev.raftd.server.mvcc.Position;
 import dev.raftd.server.mvcc.SnapshotLoader;
 import dev.raftd.server.mvcc.SystemTable;
-import dev.raftd.server.mvcc.Versions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// Builds a store from the records of a snapshot at [FormatLevel#LEGACY]. Records are framed as in [SnapshotEncoder].
+/// Loads the records of a snapshot at format level 1. Records are framed as in `SnapshotEncoder`.
 ///
 ///     kind 1 head     format(1 byte) revision appliedIndex hash(8 bytes) content(8 bytes)
 ///     kind 2 key      key value createRevision modRevision version                          in key order
@@ -21,8 +23,12 @@ import java.nio.ByteBuffer;
 ///     kind 7 end      number of records before it
 ///
 /// The hashes in the head were computed with another function and are not used.
-final class LegacySnapshot {
-    static final int END = 7;
+public final class LegacySnapshot {
+    /// @param clientUrl null if the member has not announced itself
+    /// @param plan      the ordinal of its planned role, which concerns `plannedMember`
+    public record LegacyMember(long id, String peerUrl, @Nullable String clientUrl, int plan, long plannedMember) {}
+
+    public static final int END = 7;
     private static final int KEY = 2;
     private static final int MEMBER = 3;
     private static final int REMOVED = 4;
@@ -33,29 +39,34 @@ final class LegacySnapshot {
 
     private final Position position;
     private final SnapshotLoader loader;
+    private final Function<KeyValue, KeyVersion> versionOf;
+    private final Function<LegacyMember, Bytes> rowOf;
     /// The member of the last origin record, and its row so far.
     private long proposer;
     private byte[] origins = new byte[0];
 
     /// @param head the fields of the head after the format
-    LegacySnapshot(CodedInputStream head) throws IOException {
+    public LegacySnapshot(CodedInputStream head, Function<KeyValue, KeyVersion> versionOf, Function<LegacyMember, Bytes> rowOf)
+            throws IOException {
+        this.versionOf = versionOf;
+        this.rowOf = rowOf;
         long revision = head.readUInt64();
         long index = head.readUInt64();
         head.skipRawBytes(2 * Long.BYTES);
         position = new Position(index, 0, Math.max(1, revision), 0, revision);
         loader = new SnapshotLoader(position);
-        loader.set(SystemTable.FORMAT_LEVEL, Bytes.EMPTY, Contents.id(FormatLevel.LEGACY));
+        loader.set(SystemTable.FORMAT_LEVEL, Bytes.EMPTY, id(1));
     }
 
     /// Reads a record between the head and the end.
     ///
     /// @throws IllegalArgumentException if the record is invalid
-    void add(int kind, CodedInputStream in) throws IOException {
+    public void add(int kind, CodedInputStream in) throws IOException {
         switch (kind) {
-            case KEY -> loader.add(LegacyReplay.version(new KeyValue(Bytes.of(in.readByteArray()), Bytes.of(in.readByteArray()),
+            case KEY -> loader.add(versionOf.apply(new KeyValue(Bytes.of(in.readByteArray()), Bytes.of(in.readByteArray()),
                     in.readUInt64(), in.readUInt64(), in.readUInt64(), 0)));
             case MEMBER -> member(in);
-            case REMOVED -> loader.set(SystemTable.REMOVED, Contents.id(in.readUInt64()), Contents.id(in.readUInt64()));
+            case REMOVED -> loader.set(SystemTable.REMOVED, id(in.readUInt64()), id(in.readUInt64()));
             case RESULT -> loader.set(SystemTable.LEGACY_RESULTS, Bytes.of(in.readByteArray()), result(in).row());
             case ORIGIN -> origin(in);
             default -> throw new IllegalArgumentException("unknown kind of snapshot record " + kind);
@@ -67,14 +78,8 @@ final class LegacySnapshot {
         String peerUrl = in.readString();
         boolean hasAnnounced = in.readBool();
         String clientUrl = in.readString();
-        int plan = in.readRawByte();
-        PlannedRole.PlanKind[] plans = PlannedRole.PlanKind.values();
-        if (plan < 0 || plan >= plans.length) {
-            throw new IllegalArgumentException("unknown planned role " + plan);
-        }
-        PlannedRole role = new PlannedRole(plans[plan], in.readUInt64());
-        loader.set(SystemTable.MEMBERS, Contents.id(id),
-                Membership.encode(new MemberInfo(id, peerUrl, hasAnnounced ? clientUrl : null, role, 0, "")));
+        LegacyMember member = new LegacyMember(id, peerUrl, hasAnnounced ? clientUrl : null, in.readRawByte(), in.readUInt64());
+        loader.set(SystemTable.MEMBERS, id(id), rowOf.apply(member));
     }
 
     private static LegacyResult result(CodedInputStream in) throws IOException {
@@ -89,20 +94,26 @@ final class LegacySnapshot {
         return new LegacyResult(fingerprint, index, term, revision, outcome == WRITTEN, in.readUInt64());
     }
 
-    /// Extends the member's row in the [ProposalTable].
+    /// Extends the member's row in `ProposalTable`.
     private void origin(CodedInputStream in) throws IOException {
         long member = in.readUInt64();
         byte[] earlier = member == proposer ? origins : new byte[0];
         proposer = member;
         origins = ByteBuffer.allocate(earlier.length + 2 * Long.BYTES).put(earlier).putLong(in.readFixed64()).putLong(in.readFixed64())
                 .array();
-        loader.set(SystemTable.PROPOSALS, Contents.id(member), Bytes.of(origins));
+        loader.set(SystemTable.PROPOSALS, id(member), Bytes.of(origins));
     }
 
-    KvStore finish() {
-        Versions versions = loader.finish();
-        KvStore store = new KvStore(versions, position, loader.keysHash());
-        store.publish();
-        return store;
+    private static Bytes id(long number) {
+        return Bytes.of(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
+    }
+
+    public Position position() {
+        return position;
+    }
+
+    /// Has all records that were added.
+    public SnapshotLoader loader() {
+        return loader;
     }
 }
