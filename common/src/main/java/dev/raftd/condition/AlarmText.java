@@ -29,6 +29,8 @@ import dev.raftd.condition.MemberCondition.TermJump;
 import dev.raftd.condition.MemberCondition.TlsReloadFailed;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Turns a condition into the sentences of its alarm and its refusal, and reads the facts of an alarm.
@@ -57,6 +59,14 @@ public final class AlarmText {
     /// The condition behind an alarm whose [Effects] belong to this type.
     public static <T extends MemberCondition> T facts(Alarm alarm, Class<T> type) {
         return JSON.convertValue(alarm.facts() == null ? StoredTexts.facts(alarm) : alarm.facts(), type);
+    }
+
+    /// The lines for a shell that confirm the moves in these alarms. Each command lists all new URLs, because the settings may not.
+    public static List<String> moveScript(List<Alarm> alarms) {
+        List<Moved> moves = alarms.stream().map(alarm -> facts(alarm, Moved.class)).toList();
+        String urls = moves.stream().map(Moved::actualUrl).collect(Collectors.joining(","));
+        return moves.stream().flatMap(move -> Stream.of("# On the machine of " + move.actualUrl() + ", as the user that runs the member:",
+                "raftd recover move " + quoted(move.dataDir()) + " --peer-urls " + quoted(urls))).toList();
     }
 
     private static @Nullable Text text(String self, MemberCondition condition) {

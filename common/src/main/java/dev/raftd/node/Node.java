@@ -77,15 +77,12 @@ public final class Node {
         }
     }
 
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     private void tick(long nowNanos) {
         int ticks = 0;
         while (nowNanos - nextTickNanos >= 0 && ticks < config.catchUpTicksMax()) {
             nextTickNanos += config.tickNanos();
             ticks++;
-            if (!handler.holdsClock()) {
-                raft.tick();
-            }
+            handler.tick(raft);
             handler.ticked();
         }
         if (nowNanos - nextTickNanos >= 0) {

@@ -1,5 +1,6 @@
 package dev.raftd.node;
 
+import dev.raftd.raft.RawNode;
 import dev.raftd.raft.Ready;
 import dev.raftd.raft.StepResult;
 import dev.raftd.raftpb.Message;
@@ -7,16 +8,13 @@ import java.util.List;
 
 /// Handles a node's output. Methods run on the node's thread and must not block.
 public interface ReadyHandler {
+    /// Passes a tick to the core. A leader that misses ticks does not notice the loss of its quorum, so override this only to inject a fault.
+    default void tick(RawNode raft) {
+        raft.tick();
+    }
+
     /// Called after each tick.
     void ticked();
-
-    /// Whether the core misses the next tick, as if its clock stood still. [#ticked] is called in any case.
-    ///
-    /// @deprecated Only for a fault of `raftctl dev`. A leader that misses ticks does not notice the loss of its quorum.
-    @Deprecated
-    default boolean holdsClock() {
-        return false;
-    }
 
     /// Called once per turn, after events and ticks and before Readys, to propose pending writes.
     void beforeReadys();

@@ -4,6 +4,7 @@ import dev.raftd.api.Evidence;
 import dev.raftd.api.FollowStatus;
 import dev.raftd.api.Member;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.condition.AlarmText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -16,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param line    the command for a shell, with the settings that the cluster reports
 /// @param missing the settings that the operator must add, as a phrase
-/// @deprecated Only for raftd and raftctl.
-@Deprecated
 public record JoinCommand(String line, String missing) {
     /// The start of the note that follows a change.
     public static final String NOT_RUNNING = "the member is not running yet; ";
@@ -143,8 +142,7 @@ public record JoinCommand(String line, String missing) {
         return urls.anyMatch(url -> url.matches(PLAIN_ON_NETWORK));
     }
 
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     static String shellLine(List<String> words) {
-        return words.stream().map(PlaceAlarms::quoted).collect(Collectors.joining(" "));
+        return words.stream().map(AlarmText::quoted).collect(Collectors.joining(" "));
     }
 }

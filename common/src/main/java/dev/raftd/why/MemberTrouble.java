@@ -7,6 +7,7 @@ import dev.raftd.api.Evidence.Shortage;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.Member;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.condition.AlarmText;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -125,7 +126,6 @@ final class MemberTrouble {
     }
 
     /// A member that was added, and has founded a cluster instead of joining, keeps that cluster whatever its options say later.
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     private static Cause ifAdded(Cause cause, @Nullable Evidence observer, @Nullable StatusResponse status) {
         if (observer == null
                 || observer.members().stream().noneMatch(m -> m.id() == cause.member() && m.learner() && m.clientUrl() == null)) {
@@ -133,7 +133,7 @@ final class MemberTrouble {
         }
         return new Cause(cause.code(), cause.member(), cause.sentence(),
                 "if that is the added member, stop it, and run: raftd recover set-aside "
-                        + (status == null ? "DIR" : PlaceAlarms.quoted(status.self().dataDir()))
+                        + (status == null ? "DIR" : AlarmText.quoted(status.self().dataDir()))
                         + " ; it then joins with --initial-cluster-state existing, or with --join",
                 cause.evidence(), 0);
     }

@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 
 /// Adapts the next steps to the membership: a step continues the change that the operator has begun, and its command has the real ids.
 /// The causes and their order stay.
-@SuppressWarnings("deprecation") // deprecated only for other programs
 final class MembershipSteps {
     /// The causes whose step is to start or repair the member. That is pointless once another member is replacing it.
     private static final Set<CauseCode> ABSENT = Set.of(CauseCode.UNREACHABLE, CauseCode.EXITED, CauseCode.CRASH_LOOP,

@@ -5,6 +5,7 @@ import dev.raftd.api.Alarm;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.RecoveryAdvice;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.condition.AlarmText;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,8 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Reports the [PlaceAlarms], with or without a leader, and a member's other faults, in place of the symptoms that they explain.
+/// Reports a member whose address or directory has changed, with or without a leader, and a member's other faults, in place of the
+/// symptoms that they explain.
 public final class PlaceTrouble {
     private static final List<CauseCode> CODES = List.of(CauseCode.DIRECTORY_LOST, CauseCode.MEMBER_MOVED, CauseCode.DUPLICATE_MEMBER);
     private static final Set<CauseCode> SYMPTOMS = Set.of(CauseCode.PARTITION, CauseCode.PEER_PORT_SILENT, CauseCode.ONE_WAY,
@@ -87,7 +89,6 @@ public final class PlaceTrouble {
     }
 
     /// The commands that store the new peer URLs; empty if no member has moved.
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     public static Optional<RecoveryAdvice> moveAdvice(ClusterEvidence survey) {
         List<Alarm> moves = survey.evidence().stream().flatMap(e -> alarms(e, CauseCode.MEMBER_MOVED)).toList();
         List<String> silent = survey.silent().stream().map(member -> MemberIds.member(member.id())
@@ -95,6 +96,6 @@ public final class PlaceTrouble {
         return moves.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new RecoveryAdvice("members", "unless the members still run at their stored URLs, confirm the move; "
-                        + "they need no restart, and keep all writes", silent, PlaceAlarms.moveScript(moves)));
+                        + "they need no restart, and keep all writes", silent, AlarmText.moveScript(moves)));
     }
 }

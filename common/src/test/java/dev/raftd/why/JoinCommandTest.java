@@ -8,7 +8,6 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("deprecation") // deprecated only for other programs
 final class JoinCommandTest {
     private final EvidenceBuilder leader = new EvidenceBuilder(1);
 

@@ -1,6 +1,6 @@
 package dev.raftd.server;
 
-import dev.raftd.DevProtocol;
+import dev.raftd.api.DevProtocol;
 import dev.raftd.server.replica.InjectedFaults;
 import dev.raftd.server.replica.Replica;
 import java.io.BufferedReader;
@@ -12,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// The member's side of the [DevProtocol]. Its only input is the pipe from the process that started the member.
-@SuppressWarnings("deprecation") // deprecated only for other programs
 final class DevControl {
     private final Replica replica;
     /// Ends the delay of a sync that is waiting.

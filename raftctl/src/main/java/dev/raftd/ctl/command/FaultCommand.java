@@ -1,7 +1,7 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.DevProtocol;
 import dev.raftd.MemberIds;
+import dev.raftd.api.DevProtocol;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.dev.DevFaults;
@@ -238,7 +238,6 @@ abstract class FaultCommand implements Callable<Integer> {
         }
 
         @Override
-        @SuppressWarnings("deprecation") // deprecated only for other programs
         Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
             DevMember member = runningMember(faults);
             requireAtMost(MAX, delay, "a member exits if its disk stalls for much longer");
@@ -257,7 +256,6 @@ abstract class FaultCommand implements Callable<Integer> {
         }
 
         @Override
-        @SuppressWarnings("deprecation") // deprecated only for other programs
         Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
             DevMember member = runningMember(faults);
             member.inject(DevProtocol.HOLD_APPLY, 1);
@@ -288,7 +286,6 @@ abstract class FaultCommand implements Callable<Integer> {
             return new Effect(active.isEmpty() ? "no fault is active" : "ended: " + String.join("; ", active), Set.of());
         }
 
-        @SuppressWarnings("deprecation") // deprecated only for other programs
         private static Effect healOne(DevMember member, DevFaults faults) throws IOException, InterruptedException {
             List<String> ended = new ArrayList<>(faults.active());
             faults.links().partition(List.of());

@@ -1,7 +1,7 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.DevProtocol;
 import dev.raftd.MemberIds;
+import dev.raftd.api.DevProtocol;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.Member;
 import dev.raftd.ctl.client.Attempt;
@@ -103,7 +103,6 @@ final class FaultWait {
     }
 
     /// Whether a member has caught up with a leader on its side, or has given up its leader because its side is too small.
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     private boolean isSettled(Evidence member, List<Evidence> all) {
         Map<Long, Evidence> side = all.stream().filter(other -> !faults.links().isCut(member.id(), other.id()))
                 .collect(Collectors.toMap(Evidence::id, other -> other));

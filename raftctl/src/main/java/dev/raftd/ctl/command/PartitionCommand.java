@@ -1,7 +1,7 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.DevProtocol;
 import dev.raftd.MemberIds;
+import dev.raftd.api.DevProtocol;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.dev.DevFaults;
 import dev.raftd.ctl.dev.DevMember;
@@ -36,7 +36,6 @@ final class PartitionCommand extends FaultCommand {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
         requireLinks(faults);
         List<SortedSet<Long>> groups = groups(faults);

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// shows the complete command in place of the note. Elsewhere, it goes to standard error.
 ///
 /// @param command null if no member has reported its settings
-@SuppressWarnings("deprecation") // deprecated only for other programs
 record StartAdvice(Invocation invocation, @Nullable JoinCommand command) {
     static StartAdvice of(Invocation invocation, NewMember member) throws CommandException {
         Cluster cluster = invocation.cluster();

@@ -1,7 +1,7 @@
 package dev.raftd.ctl.dev;
 
-import dev.raftd.DevProtocol;
 import dev.raftd.MemberIds;
+import dev.raftd.api.DevProtocol;
 import dev.raftd.system.OperatingSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -66,7 +66,6 @@ public final class DevLinks {
     }
 
     /// The option of the JVM that makes a member use the relays and obey raftctl.
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     public String javaOption(long id) {
         return "-D" + DevProtocol.PROPERTY + "=" + (OperatingSystem.CURRENT.hasLoopbackNetwork() ? RELAY_NETWORK + id : "127.0.0.1")
                 + relays.entrySet().stream().filter(entry -> entry.getKey().from == id)

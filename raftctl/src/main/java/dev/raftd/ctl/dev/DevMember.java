@@ -1,7 +1,7 @@
 package dev.raftd.ctl.dev;
 
-import dev.raftd.DevProtocol;
 import dev.raftd.MemberIds;
+import dev.raftd.api.DevProtocol;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.system.OperatingSystem;
 import dev.raftd.system.PrivateFiles;
@@ -152,7 +152,6 @@ public final class DevMember {
     }
 
     /// Sets a fault of the [DevProtocol], and waits until it is in effect. A paused member sets it when it resumes.
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     public void inject(String fault, long number) throws IOException, InterruptedException {
         if (!isAlive() || (number == 0 && !has(fault))) {
             return;
@@ -194,7 +193,6 @@ public final class DevMember {
     }
 
     /// For example, `paused 2` and `slow-disk 2 300ms`.
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     public List<String> faults() {
         Run now = run;
         if (!now.process.isAlive()) {

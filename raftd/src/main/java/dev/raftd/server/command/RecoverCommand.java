@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.raftd.MemberIds;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.ApiJson;
+import dev.raftd.condition.AlarmText;
+import dev.raftd.condition.MemberCondition;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.ResourceStack;
 import dev.raftd.server.process.UsageException;
@@ -31,7 +33,6 @@ import dev.raftd.server.storage.DataDirRewrite;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.storage.StorageException;
-import dev.raftd.why.PlaceAlarms;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -40,6 +41,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -96,20 +98,20 @@ final class RecoverCommand {
     }
 
     /// Members that have moved need more than a start, and no new cluster.
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     private static Findings withMoves(Findings found, List<Survivor> survivors) {
         List<Alarm> moves = new ArrayList<>();
         for (Survivor member : survivors.stream().filter(Survivor::isUsable).toList()) {
             AddressFiles.Note note = new AddressFiles(RealDisk.openReadOnly(Path.of(member.directory()))).note();
             if (note != null && note.hasMoved() && note.hasPeers()) {
-                moves.add(PlaceAlarms.moved(member.identity().memberId(), note.storedUrl(), note.actualUrl(), member.directory(), false));
+                MemberCondition moved = new MemberCondition.Moved(note.storedUrl(), note.actualUrl(), member.directory(), false);
+                moves.add(Objects.requireNonNull(AlarmText.alarm(member.identity().memberId(), moved)));
             }
         }
         return moves.isEmpty()
                 ? found
                 : found.withNext(moves.stream().map(move -> move.detail() + "; ").collect(Collectors.joining())
                         + "start the members at their stored URLs, or at the new ones after these commands:\n    "
-                        + String.join("\n    ", PlaceAlarms.moveScript(moves))
+                        + String.join("\n    ", AlarmText.moveScript(moves))
                         + (found.quorumPresent() ? "" : "\nonly if the other members cannot start: " + found.next()));
     }
 

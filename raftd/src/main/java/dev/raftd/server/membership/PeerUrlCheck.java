@@ -12,7 +12,6 @@ public final class PeerUrlCheck {
     private PeerUrlCheck() {}
 
     /// Adds the result to the assessment.
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     public static ChangeAssessment apply(ChangeAssessment a, MemberToAdd newMember, ProbeResult result, String clusterId, MemberView view) {
         String url = newMember.peerUrl();
         return switch (result) {

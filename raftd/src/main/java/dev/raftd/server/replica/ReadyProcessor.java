@@ -384,9 +384,10 @@ final class ReadyProcessor implements ReadyHandler {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // deprecated only for other programs
-    public boolean holdsClock() {
-        return faults.holdsClock();
+    public void tick(RawNode node) {
+        if (!faults.holdsClock()) {
+            node.tick();
+        }
     }
 
     private void checkDisk() {

@@ -1,6 +1,6 @@
 package dev.raftd.server.transport;
 
-import dev.raftd.DevProtocol;
+import dev.raftd.api.DevProtocol;
 import dev.raftd.server.tls.PortTls;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,7 +24,6 @@ public final class RelayDialer extends PeerDialer {
     }
 
     /// An ordinary dialer, unless the process was started with [DevProtocol#PROPERTY].
-    @SuppressWarnings("deprecation") // deprecated only for other programs
     public static PeerDialer ifEnabled(PortTls tls) {
         String setting = System.getProperty(DevProtocol.PROPERTY);
         return setting == null ? new PeerDialer(tls) : new RelayDialer(tls, List.of(setting.split(",")));

@@ -1,9 +1,6 @@
-package dev.raftd;
+package dev.raftd.api;
 
 /// How `raftctl dev` controls the members that it starts.
-///
-/// @deprecated Only for raftd and raftctl. To inject these faults, use the commands of `raftctl dev`.
-@Deprecated
 public final class DevProtocol {
     /// The system property that turns the control on: `ADDRESS,PORT,PORT...`. The member reaches these local peer ports through the relays
     /// at that address; `PORT:RELAY_PORT` names a relay with another port. It reads one `FAULT NUMBER` per line from its standard input. The
