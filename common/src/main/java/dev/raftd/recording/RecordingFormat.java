@@ -12,7 +12,7 @@ public final class RecordingFormat {
     static final byte[] MAGIC = "RAFTREC1".getBytes(StandardCharsets.US_ASCII);
     /// Format version; increment it when the encoding of the header, checkpoints or events changes.
     static final int VERSION = 2;
-    /// Lacks the step for backlogs. A node that does not pace them is recorded in this version, which earlier releases can replay.
+    /// Stored recordings of this version lack the step for backlogs.
     private static final int UNPACED_VERSION = 1;
     static final int FRAME_HEADER_BYTES = 9;
     static final int HEADER = 'H';
@@ -47,14 +47,12 @@ public final class RecordingFormat {
     /// The start of a file: magic number and header.
     static byte[] preamble(RecorderConfig.Origin origin, Config config, long backlogStepBytes) {
         ByteWriter out = new ByteWriter(256);
-        out.number(backlogStepBytes == 0 ? UNPACED_VERSION : VERSION);
+        out.number(VERSION);
         out.number(origin.node());
         out.text(origin.cluster());
         out.text(origin.build());
         write(config, out);
-        if (backlogStepBytes != 0) {
-            out.number(backlogStepBytes);
-        }
+        out.number(backlogStepBytes);
         byte[] frame = frame(HEADER, out.toBytes());
         ByteWriter all = new ByteWriter(MAGIC.length + frame.length);
         all.raw(MAGIC);

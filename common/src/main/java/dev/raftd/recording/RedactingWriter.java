@@ -27,7 +27,7 @@ final class RedactingWriter extends ByteWriter {
             return m;
         }
         if (m.type() == MessageType.MSG_READ_INDEX) {
-            // a leader of an earlier release records a batch of lease renewals, which names their clients
+            // a stored recording may contain a batch of lease renewals, which names their clients
             return m.toBuilder().context(new byte[m.context().length]).build();
         }
         List<Entry> entries = mayContainKeys(m.type()) ? m.entries().stream().map(RedactingWriter::redacted).toList() : m.entries();
