@@ -1,6 +1,5 @@
 package dev.raftd.api;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
 import java.util.Objects;
@@ -196,14 +195,7 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param queued        pending storage operations
     /// @param stalledMillis duration of the current write, measured in ticks of the raft loop
     /// @param growth        null if the member's raft loop does not answer, and in a bundle that lacks it
-    public record Writer(boolean full, long freeBytes, int queued, long stalledMillis, RecentSyncs syncs, @Nullable LogGrowth growth) {
-        /// @deprecated Use [RecentSyncs#lastMillis].
-        @Deprecated
-        @JsonProperty(value = "syncMillis", access = JsonProperty.Access.READ_ONLY)
-        public long syncMillis() {
-            return syncs.lastMillis();
-        }
-    }
+    public record Writer(boolean full, long freeBytes, int queued, long stalledMillis, RecentSyncs syncs, @Nullable LogGrowth growth) {}
 
     /// Log sync durations in the last ten seconds.
     ///
@@ -319,11 +311,4 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
 
     /// Progress of a snapshot transfer.
     public record SnapshotProgress(long index, long sentBytes, long totalBytes, long sinceMillis) {}
-
-    /// @deprecated Use [#notServingReason].
-    @Deprecated
-    @JsonProperty(value = "unfit", access = JsonProperty.Access.READ_ONLY)
-    public @Nullable String unfit() {
-        return notServingReason;
-    }
 }

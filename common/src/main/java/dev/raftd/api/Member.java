@@ -1,7 +1,6 @@
 package dev.raftd.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -30,14 +29,5 @@ public record Member(long id, String peerUrl, @Nullable String clientUrl, boolea
     public record PendingRole(String becomes, long replaces, long replacedBy, @Nullable String waitsFor) {
         public static final String VOTER = "voter";
         public static final String REMOVED = "removed";
-    }
-
-    /// @deprecated Use [#pendingRole].
-    @Deprecated
-    @JsonProperty(value = "prospect", access = JsonProperty.Access.READ_ONLY)
-    public @Nullable MemberProspect prospect() {
-        return pendingRole == null
-                ? null
-                : new MemberProspect(pendingRole.becomes, pendingRole.replaces, pendingRole.replacedBy, pendingRole.waitsFor);
     }
 }

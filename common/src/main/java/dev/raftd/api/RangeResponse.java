@@ -1,6 +1,5 @@
 package dev.raftd.api;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,11 +11,4 @@ import org.jspecify.annotations.Nullable;
 public record RangeResponse(long index, long revision, List<KeyValue> kvs, @Nullable String next) {
     /// Maximum number of keys per page, and the largest allowed `limit`.
     public static final int KEYS_MAX = 1_000;
-
-    /// @deprecated Use [#next].
-    @Deprecated
-    @JsonProperty(value = "more", access = JsonProperty.Access.READ_ONLY)
-    public boolean more() {
-        return next != null;
-    }
 }

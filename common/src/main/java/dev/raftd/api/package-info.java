@@ -7,7 +7,6 @@
 ///    is ISO-8601 with offset Z; other times are integers with their unit in the name, such as `startMicros`.
 /// 2. Bytes (keys, values) are a JSON string if they are valid UTF-8, else `{"base64": "..."}`: see [Bytes].
 /// 3. Every failed request has a stable [ErrorCode], and a failed write also has an [Outcome].
-/// 4. A renamed field is also written under its deprecated name, by a deprecated accessor. Readers ignore that name.
 ///
 /// This package does no IO; [NoDelaySocketFactory] only creates unconnected sockets.
 ///

@@ -168,11 +168,7 @@ public enum CauseCode {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /// Also accepts the deprecated code `leader_silent`.
     public static Optional<CauseCode> of(String code) {
-        if (code.equals("leader_silent")) {
-            return Optional.of(CLIENT_PORT_SILENT);
-        }
         return Stream.of(values()).filter(c -> c.toString().equals(code)).findFirst();
     }
 }

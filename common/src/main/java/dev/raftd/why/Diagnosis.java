@@ -1,6 +1,5 @@
 package dev.raftd.why;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,12 +72,5 @@ public record Diagnosis(long index, String answer, boolean healthy, List<String>
         static VoterReason ofUnknown(long id, @Nullable CauseCode code, String sentence) {
             return new VoterReason(id, false, true, code, sentence);
         }
-    }
-
-    /// @deprecated Use [#healthy].
-    @Deprecated
-    @JsonProperty(value = "well", access = JsonProperty.Access.READ_ONLY)
-    public boolean well() {
-        return healthy;
     }
 }

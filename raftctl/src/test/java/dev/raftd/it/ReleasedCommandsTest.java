@@ -15,30 +15,27 @@ import java.io.PrintStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
 
 class ReleasedCommandsTest {
-    @ParameterizedTest
-    @ValueSource(strings = {"77fb2349", "cf918151", "c64250f6", "cb02a0aa", "333e6a78", "5376a700"})
-    void everyCommandStillHasItsFlags(String commit) throws IOException {
+    @Test
+    void everyCommandStillHasItsFlags() throws IOException {
         LineOutput nowhere = new LineOutput(new PrintStream(OutputStream.nullOutputStream()), false);
         Map<String, CommandSpec> commands = new HashMap<>();
         collect("raftctl", new CommandTree(new Session(InputStream.nullInputStream(), nowhere, nowhere, false, Map.of())).commands(),
                 commands);
         collect("raftd", Main.commandLine().getCommandSpec(), commands);
-        assertThat(Surface.section(commit, "commands and flags")).allSatisfy(line -> {
+        assertThat(Surface.section("commands and flags")).allSatisfy(line -> {
             List<String> words = List.of(line.split(" "));
             assertThat(commands.keySet()).contains(words.getFirst());
             assertThat(commands.get(words.getFirst()).optionsMap().keySet()).containsAll(words.subList(1, words.size()));
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"77fb2349", "cf918151", "c64250f6", "cb02a0aa", "333e6a78", "5376a700"})
-    void everyCauseCodeIsStillExplained(String commit) throws IOException {
-        assertThat(Surface.section(commit, "why codes"))
+    @Test
+    void everyCauseCodeIsStillExplained() throws IOException {
+        assertThat(Surface.section("why codes"))
                 .allSatisfy(code -> assertThat(CauseCode.of(code).map(CausePages::of)).get().asString().contains(code));
     }
 

@@ -1,7 +1,6 @@
 package dev.raftd.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -20,23 +19,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/// A real cluster offers the routes, JSON fields, statuses and metrics of every release.
+/// A real cluster offers the routes, JSON fields, statuses and metrics of the last release.
 @Tag("full")
 @Tag("soak-releases")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ReleasedSurfaceIT {
-    /// Facts of 77fb2349 that cf918151 contradicts. The later release stands.
-    private static final Set<String> CONTRADICTED = Set.of("GET /health .health:bool", "raftctl put --if-revision 0 p/a 3 exit=1",
-            "raftctl get none exit=1", "raftctl del none exit=1", "raftctl members remove 9 exit=1", "raftctl transfer 9 exit=1");
-    /// cf918151 answered these with an error, and 77fb2349 with the result that programs rely on.
-    private static final Set<String> ERRORS_OF_CF918151 = Set.of("GET /v1/kv?prefix=p/&after=p/a&limit=1", "GET /v1/journey?index=9");
-    /// cf918151 answered these after the lease had ended and the store was compacted.
-    private static final List<String> LATE_IN_CF918151 = List.of("raftctl why --lease ID", "DELETE /v1/leases/ID",
-            "GET /v1/watch?prefix=p/&after=1&previous=true", "POST /v1/compact {\"revision\": 3}");
-    /// 5376a700 answered these after a member had been unreachable.
+    /// The release answered these after a member had been unreachable.
     private static final List<String> WITH_AN_ENDED_INCIDENT = List.of("raftctl history", "raftctl why --since 1h", "GET /v1/incidents");
 
     /// This list is empty unless an election was contested, and its fields can only be compared then.
@@ -48,7 +37,7 @@ class ReleasedSurfaceIT {
     private static RealCluster cluster;
     private static Member leader;
 
-    /// The files describe a cluster whose leader is member 3, and that has an archive, has elected a leader and has sampled its links and load.
+    /// The file describes a cluster whose leader is member 3, and that has an archive, has elected a leader and has sampled its links and load.
     @BeforeAll
     static void start(@TempDir Path dir) throws IOException {
         cluster = RealCluster.steady(dir, 3, "--auto-compaction-retention", "0", "--backup-to", dir.resolve("archive").toString());
@@ -66,34 +55,19 @@ class ReleasedSurfaceIT {
     @Test
     @Order(1)
     @Tag("gate")
-    void requestsAndCommandsReturnWhatTheReleasesReturned() throws IOException, InterruptedException {
-        Map<String, Set<String>> first = Surface.observed("77fb2349");
-        Map<String, Set<String>> second = Surface.observed("cf918151");
-        Map<String, Set<String>> third = Surface.observed("c64250f6");
-        Map<String, Set<String>> fourth = Surface.observed("cb02a0aa");
-        Map<String, Set<String>> fifth = Surface.observed("333e6a78");
-        Map<String, Set<String>> latest = Surface.observed("5376a700");
-        List.of(first, second, third, fourth, fifth).forEach(release -> assertThat(latest.keySet()).containsAll(release.keySet()));
-        second.keySet().removeAll(ERRORS_OF_CF918151);
+    void requestsAndCommandsReturnWhatTheReleaseReturned() throws IOException, InterruptedException {
+        Map<String, Set<String>> released = Surface.observed();
         List<String> missing = new ArrayList<>();
         try (SurfaceProbe probe = new SurfaceProbe(leader)) {
-            for (String request : latest.keySet()) {
-                Set<String> facts = probe.facts(prepare(request));
-                List.of(latest, fifth, fourth, third, first).forEach(release -> missing.addAll(missing(request, release, facts)));
-                if (!LATE_IN_CF918151.contains(request)) {
-                    missing.addAll(missing(request, second, facts));
-                }
-            }
-            assertThat(probe.facts("POST /v1/compact {\"revision\": 4}")).contains("status=200");
-            for (String request : LATE_IN_CF918151) {
-                missing.addAll(missing(request, second, probe.facts(request)));
+            for (String request : released.keySet()) {
+                missing.addAll(missing(request, released, probe.facts(prepare(request))));
             }
             endAnIncident();
             for (String request : WITH_AN_ENDED_INCIDENT) {
                 probe.facts(request).forEach(fact -> missing.remove(request + " " + fact));
             }
         }
-        assertThat(missing).containsExactlyInAnyOrderElementsOf(CONTRADICTED);
+        assertThat(missing).isEmpty();
     }
 
     private static void endAnIncident() throws IOException {
@@ -108,7 +82,7 @@ class ReleasedSurfaceIT {
     }
 
     private static List<String> missing(String request, Map<String, Set<String>> release, Set<String> facts) {
-        List<String> expected = new ArrayList<>(release.getOrDefault(request, Set.of()));
+        List<String> expected = new ArrayList<>(release.get(request));
         expected.removeAll(facts);
         if (facts.stream().noneMatch(fact -> fact.startsWith(REFUSALS))) {
             expected.removeIf(fact -> fact.startsWith(REFUSALS));
@@ -119,7 +93,7 @@ class ReleasedSurfaceIT {
         return expected.stream().map(fact -> request + " " + fact).toList();
     }
 
-    /// Recreates the state in which the releases answered, independently of time, and returns the request to send.
+    /// Recreates the state in which the release answered, independently of time, and returns the request to send.
     private static String prepare(String request) throws IOException, InterruptedException {
         long applied = leader.status().log().applied();
         if (request.equals("GET /v1/why")) {
@@ -138,13 +112,12 @@ class ReleasedSurfaceIT {
         return request.replace("index=9", "index=" + applied).replace("\"ttlSeconds\": 60", "\"ttlSeconds\": 3600");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"cf918151", "c64250f6", "cb02a0aa", "333e6a78", "5376a700"})
+    @Test
     @Tag("gate")
-    void everyRouteIsServed(String commit) throws IOException, InterruptedException {
+    void everyRouteIsServed() throws IOException, InterruptedException {
         try (SurfaceProbe probe = new SurfaceProbe(leader)) {
             assertThat(probe.facts("GET /v1/nothing")).contains("code=not_found");
-            for (String route : Surface.section(commit, "routes").stream().flatMap(ReleasedSurfaceIT::expand).toList()) {
+            for (String route : Surface.section("routes").stream().flatMap(ReleasedSurfaceIT::expand).toList()) {
                 String request = (route.startsWith("/") ? "GET " + route : route).replaceAll("=(I|J|N|R|MILLIS)\\b", "=1");
                 Set<String> facts = probe.facts(request.startsWith("P") ? request + " {}" : request);
                 assertThat(facts).as(route).doesNotContain("code=not_found", "code=method_not_allowed", "code=internal");
@@ -155,7 +128,7 @@ class ReleasedSurfaceIT {
         }
     }
 
-    /// The files name some routes only by their prefix.
+    /// The file names some routes only by their prefix.
     private static Stream<String> expand(String route) {
         String paths = switch (route) {
             case "POST /v1/auth/...", "POST /v1/auth/" -> "authenticate enable disable status user/add user/changepw user/get user/delete "
@@ -174,9 +147,8 @@ class ReleasedSurfaceIT {
     /// During a rolling upgrade, an operator's raftctl may be older than the members. It gives each member a second to answer.
     @Test
     @Tag("alone")
-    void raftctlOfCf918151ReadsTheResponses() throws IOException, InterruptedException {
-        Path raftctl = Path.of(System.getProperty("releases.dir"), "cf918151/target/dist/bin/raftctl");
-        assumeTrue(Files.exists(raftctl), "release cf918151 is not built; run .ci/build-release cf918151");
+    void raftctlOfTheLastReleaseReadsTheResponses() throws IOException, InterruptedException {
+        Path raftctl = Dist.release(Surface.COMMIT).resolve("bin/raftctl");
         for (String command : List.of("status", "why", "members", "ls")) {
             Dist.Result result = Dist.run("", List.of(raftctl.toString(), "-e", leader.clientUrl, "-o", "json", command));
             assertThat(result.status()).as("%s: %s", command, result).isZero();
@@ -186,8 +158,8 @@ class ReleasedSurfaceIT {
 
     @Test
     @Tag("gate")
-    void devOpensTheDirectoryLayoutOf77fb2349(@TempDir Path dir) throws IOException, InterruptedException {
-        assertThat(Dist.run("raftctl", "dev", "--nodes", "1", "--data-dir", dir.toString(), "--", "put", "--timeout", "2m", "a", "kept")
+    void devOpensDirectoriesThatAreNamedAfterNodes(@TempDir Path dir) throws IOException, InterruptedException {
+        assertThat(Dist.run("raftctl", "dev", "--members", "1", "--data-dir", dir.toString(), "--", "put", "--timeout", "2m", "a", "kept")
                 .status()).isZero();
         Files.move(dir.resolve("member-1"), dir.resolve("node-1"));
         assertThat(Dist.run("raftctl", "dev", "--data-dir", dir.toString(), "--", "get", "--timeout", "2m", "a").out()).contains("kept");

@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// What a release offered, from `releases/COMMIT-surface.txt` in the test resources. A line that starts with `#` names a section.
+/// What the last release offers to programs that follow its manual. In the file, a line that starts with `#` names a section.
 final class Surface {
+    static final String COMMIT = "5376a700";
+
     private Surface() {}
 
-    static List<String> section(String commit, String title) throws IOException {
-        Path file = Path.of(System.getProperty("top.dir"), "raftctl/src/test/resources/releases", commit + "-surface.txt");
+    static List<String> section(String title) throws IOException {
+        Path file = Path.of(System.getProperty("top.dir"), "raftctl/src/test/resources/releases", COMMIT + "-surface.txt");
         List<String> lines = Files.readAllLines(file).stream().dropWhile(line -> !line.startsWith("# " + title)).skip(1)
                 .takeWhile(line -> !line.startsWith("#")).toList();
         assertThat(lines).as("section '%s' of %s", title, file).isNotEmpty();
@@ -25,9 +27,9 @@ final class Surface {
 
     /// The facts about the result of each request or command, in the order of the run: `status=200`, `exit=0`, `code=not_found`, or a
     /// JSON path and its type. Metrics are facts of `metric`.
-    static Map<String, Set<String>> observed(String commit) throws IOException {
+    static Map<String, Set<String>> observed() throws IOException {
         Map<String, Set<String>> facts = new LinkedHashMap<>();
-        for (String line : section(commit, "observed")) {
+        for (String line : section("observed")) {
             String[] columns = line.split("\t", 2);
             facts.computeIfAbsent(columns[0], _ -> new LinkedHashSet<>()).add(columns[1]);
         }

@@ -51,7 +51,7 @@ record ComponentConfigs(MemberConfig config, MemoryPlan plan, long clusterId) {
                 Math.toIntExact(config.timing().requestTimeout().toMillis() / config.timing().heartbeat().toMillis()));
         ReplicaConfig.ReplicaLimits limits = new ReplicaConfig.ReplicaLimits(timeoutTicks, d.waitingMax(),
                 new ReplicaConfig.Compaction(tuning.snapshotLogBytes(), tuning.retainEntries(),
-                        config.storage().snapshotEntries(), tuning.snapshotEvery(),
+                        config.storage().snapshotEntries(),
                         () -> LockSupport.parkNanos(PACING_PAUSE.toNanos())),
                 d.promoteLagMax(), new ReplicaConfig.KeptReadys(d.readys().count(), plan.bytes(MemoryPlan.Share.READYS)),
                 d.flow().within(plan), d.stalledMillis());

@@ -200,7 +200,7 @@ final class DevCluster implements AutoCloseable {
         }
     }
 
-    /// Release 77fb2349 named these directories `node-ID`. A new directory next to one of those would start an empty cluster.
+    /// A stored cluster may have directories named `node-ID`. A new directory next to one of those would start an empty cluster.
     private Path memberDir(int id) throws IOException {
         Path current = dir.resolve("member-" + id);
         Path former = dir.resolve("node-" + id);

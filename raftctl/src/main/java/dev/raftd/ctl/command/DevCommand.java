@@ -29,11 +29,6 @@ final class DevCommand implements Callable<Integer>, Configured {
     @Option(names = "--members", paramLabel = "N", description = "Number of members, 1 to 9 (default: 3).")
     private @Nullable Integer members;
 
-    @Option(names = "--nodes", paramLabel = "N", hidden = true, description = "Deprecated name of --members.")
-    void nodes(int count) {
-        members = count;
-    }
-
     @Option(names = "--data-dir", paramLabel = "DIR", converter = FileArgument.PathOnly.class, //
             description = "Directory for the members' data and logs. Run 'dev' with the same directory again to reuse the "
                     + "data (default: a temporary directory).")

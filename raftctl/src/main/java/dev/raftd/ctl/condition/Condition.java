@@ -2,7 +2,6 @@ package dev.raftd.ctl.condition;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -70,8 +69,6 @@ public final class Condition<S> {
 
     private static final class ConditionParser<S> {
         private static final List<String> OPERATORS = List.of("==", "!=", "<=", ">=", "<", ">");
-        /// The current value for each deprecated `field=value`.
-        private static final Map<String, String> DEPRECATED_WORDS = Map.of("event.kind=order", "request");
         private static final String WORD_PUNCTUATION = ".@,";
         /// Prevents a stack overflow in the recursive parser.
         private static final int DEPTH_MAX = 100;
@@ -191,8 +188,7 @@ public final class Condition<S> {
 
         private Test<S> wordTest(String name, Field<S> field, List<String> words, String operator) throws SyntaxException {
             int start = position;
-            String typed = word();
-            String literal = DEPRECATED_WORDS.getOrDefault(name + "=" + typed, typed);
+            String literal = word();
             if (literal.isEmpty() || !words.isEmpty() && !words.contains(literal)) {
                 throw new SyntaxException("'" + literal + "' is not a value of " + name
                         + (words.isEmpty() ? "" : "; use one of " + String.join(", ", words)), start);

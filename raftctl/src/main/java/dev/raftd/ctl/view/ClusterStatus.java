@@ -1,7 +1,6 @@
 package dev.raftd.ctl.view;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.Member;
 import dev.raftd.api.StateName;
@@ -59,13 +58,6 @@ public record ClusterStatus(List<StatusResponse> members, List<UnreachableMember
                 .thenComparing(Evidence::term)).map(Evidence::members).orElse(List.of());
         return new ClusterStatus(members, List.copyOf(unreachable), busy,
                 pendingRoles.stream().filter(m -> m.pendingRole() != null).toList(), Why.reportedLeader(survey).orElse(null), clusters);
-    }
-
-    /// @deprecated Use [#pendingRoles].
-    @Deprecated
-    @JsonProperty(value = "prospects", access = JsonProperty.Access.READ_ONLY)
-    public List<Member> prospects() {
-        return pendingRoles;
     }
 
     /// The members without a status. The leader's may have come through a follower.

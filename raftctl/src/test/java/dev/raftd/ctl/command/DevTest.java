@@ -81,11 +81,6 @@ class DevTest {
     }
 
     @Test
-    void nodesIsADeprecatedNameOfMembers() {
-        assertThat(ctl().run("dev", "--nodes", "10").err()).contains("--members must be between 1 and 9");
-    }
-
-    @Test
     void readsCommandsFromStandardInputAndExitsWithTheirStatus() throws IOException {
         installFakeRaftd();
         Run run = ctl().input("get k\nget none\n").run("dev", "--members", "1");

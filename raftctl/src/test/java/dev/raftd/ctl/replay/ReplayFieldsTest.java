@@ -56,7 +56,8 @@ class ReplayFieldsTest {
         assertThat(holds("message.term != 3", new RecordedInput.Tick())).isFalse();
         assertThat(holds("event.kind == tick", new RecordedInput.Tick())).isTrue();
         RecordedInput campaign = new RecordedInput.LocalRequest(Message.builder(MessageType.MSG_HUP).build());
-        assertThat(holds("event.kind == order", campaign)).as("the deprecated name of request").isTrue();
+        assertThat(holds("event.kind == request", campaign)).isTrue();
+        assertThatThrownBy(() -> parse("event.kind == order")).isInstanceOf(SyntaxException.class).hasMessageContaining("request");
     }
 
     @Test

@@ -73,7 +73,7 @@ final class Client {
             case OperationRequest.WriteRequest w -> write(host, w);
             case OperationRequest.Get g -> builder(host, "/" + g.key() + (g.serializable() ? "?serializable=true" : "")).GET().build();
             case OperationRequest.RangeRead r -> builder(host, "?prefix=" + r.prefix() + "&limit=" + r.limit()
-                    + (r.after() == null ? "" : "&after=" + r.after()) + (r.serializable() ? "&serializable=true" : "")).GET().build();
+                    + (r.serializable() ? "&serializable=true" : "")).GET().build();
         };
     }
 

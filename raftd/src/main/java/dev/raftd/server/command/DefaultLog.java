@@ -36,7 +36,7 @@ public final class DefaultLog extends ContextAwareBase implements Configurator {
         console.setTarget("System.err");
         console.setEncoder(encoder);
         Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
-        root.setLevel(Level.toLevel(System.getProperty("RAFTD_LOG", System.getenv().getOrDefault("RAFTD_LOG", "INFO"))));
+        root.setLevel(Level.INFO);
         attach(root, STDERR, console);
         attach(root, RecentLogLines.NAME, new RecentLogLines());
     }

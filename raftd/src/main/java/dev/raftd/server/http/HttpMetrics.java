@@ -3,7 +3,6 @@ package dev.raftd.server.http;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;
-import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -48,11 +47,6 @@ public final class HttpMetrics {
                 .name("raftd_http_connections_exceeded")
                 .help("Connections beyond the limits, closed after one request")
                 .withoutExemplars()
-                .register(registry);
-        CounterWithCallback.builder()
-                .name("raftd_http_connections_refused")
-                .help("Deprecated name of raftd_http_connections_exceeded_total")
-                .callback(counter -> counter.call(connectionsExceeded.get()))
                 .register(registry);
         readysDropped = Counter.builder()
                 .name("raftd_http_stream_dropped")

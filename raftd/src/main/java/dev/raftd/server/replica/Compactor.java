@@ -257,10 +257,9 @@ final class Compactor {
         observeMembers(view);
         boolean needed = isRequested || isMemberAdded;
         boolean tooManyEntries = limits.entries() > 0 && view.store().appliedIndex() - lastIndex >= limits.entries();
-        boolean atEntriesMax = limits.entriesMax() > 0 && view.store().appliedIndex() - lastIndex >= limits.entriesMax();
         space.observe(view.store().usage().bytes());
         long dueBytes = tooManyEntries ? lastSizeBytes : Math.max(lastSizeBytes, limits.logBytes());
-        boolean due = needed || atEntriesMax
+        boolean due = needed
                 || (logBytes >= dueBytes && logBytes >= dueBytes + stagger(view, dueBytes));
         if (needed && running && routineConf != null && !SnapshotGate.containsMembers(routineConf, view.conf())) {
             lastPacer.cancel();

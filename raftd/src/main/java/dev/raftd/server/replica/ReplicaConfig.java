@@ -153,18 +153,13 @@ public record ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming ti
     /// @param logBytes      log growth that triggers the next snapshot; a large store waits longer, see [Compactor]
     /// @param retainEntries number of entries before a snapshot to keep for members that lag a little
     /// @param entries       number of entries after which the next snapshot is taken even if the log is smaller; 0 to disable
-    /// @param entriesMax    number of entries after which the next snapshot is taken even in a large store; 0 to disable
     /// @param pause         blocks for the time between two steps of a routine snapshot or of a spare segment
-    public record Compaction(long logBytes, long retainEntries, long entries, long entriesMax, Runnable pause) {
+    public record Compaction(long logBytes, long retainEntries, long entries, Runnable pause) {
         public static final Compaction DEFAULT = new Compaction(64L << 20, 5_000);
 
         /// Takes snapshots based on the log's size only, without pauses.
         public Compaction(long logBytes, long retainEntries) {
             this(logBytes, retainEntries, 0, () -> {});
-        }
-
-        public Compaction(long logBytes, long retainEntries, long entries, Runnable pause) {
-            this(logBytes, retainEntries, entries, 0, pause);
         }
 
         public Compaction {

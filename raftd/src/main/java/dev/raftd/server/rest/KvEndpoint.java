@@ -158,16 +158,16 @@ final class KvEndpoint {
     }
 
     void range(ClientRequest request, Exchange exchange) throws BadRequestException {
-        Query query = request.query("prefix", "page", "after", "limit", SERIALIZABLE, REVISION, "keysOnly", "count");
+        Query query = request.query("prefix", "page", "limit", SERIALIZABLE, REVISION, "keysOnly", "count");
         Bytes prefixParameter = query.bytes("prefix");
         Bytes prefix = prefixParameter == null ? Bytes.EMPTY : prefixParameter;
-        PageToken after = position(prefix, query);
+        PageToken after = PageToken.parse(prefix, query.text("page"));
         int limit = query.limit("limit", limits.counts().items().rangeKeysMax(), limits.counts().items().rangeKeysMax());
         long revision = query.number(REVISION, 0, 1);
         RangeQuery withValues = RangeQuery.of(KeyRange.prefix(prefix)).at(after == null ? revision : after.revision(revision));
         boolean countOnly = query.flag("count");
         RangeQuery keys = query.flag("keysOnly") ? withValues.keysOnly() : withValues;
-        for (String other : List.of("limit", "page", "after", "keysOnly")) {
+        for (String other : List.of("limit", "page", "keysOnly")) {
             if (countOnly && query.text(other) != null) {
                 throw BadRequestException.invalid("parameters count and " + other + " cannot be combined; remove one of them");
             }
@@ -182,15 +182,6 @@ final class KvEndpoint {
                 page(store, keys, new KeyPage(prefix, after, limit), exchange);
             }
         }));
-    }
-
-    /// Where a page starts; null for the first one. `after` names the last key of the previous page, and is deprecated.
-    private static @Nullable PageToken position(Bytes prefix, Query query) throws BadRequestException {
-        Bytes after = query.bytes("after");
-        if (after != null && query.text("page") != null) {
-            throw BadRequestException.invalid("parameters after and page cannot be combined; remove one of them");
-        }
-        return after != null ? new PageToken(after, 0, 0) : PageToken.parse(prefix, query.text("page"));
     }
 
     /// The revision that a query reads.

@@ -81,10 +81,9 @@ final class RaftdFlags implements Dialect.Syntax {
         check(faults.isEmpty(), String.join("; ", faults));
     }
 
-    /// `RAFTD_LOG` is the deprecated name of `RAFTD_LOG_LEVEL`.
     @Override
     public List<String> variablesFor(String name) {
-        return name.equals("log-level") ? List.of(name, "log") : List.of(name);
+        return List.of(name);
     }
 
     /// Numbers are decimal, so `010` is ten.

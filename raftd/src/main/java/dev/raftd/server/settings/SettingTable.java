@@ -147,8 +147,6 @@ public final class SettingTable {
     static final Setting<Long> SNAPSHOT_COUNT = add("snapshot-count", LONG,
             "Also take a snapshot after this many entries, but not before they take more space than the last snapshot; 0 to disable")
             .byDefault("0").from("0");
-    static final Setting<Long> SNAPSHOT_EVERY = add("snapshot-every", LONG,
-            "Deprecated: also take a snapshot after every N entries; use --snapshot-log-size").from("1");
     static final Setting<Long> SNAPSHOT_RATE = add("snapshot-rate", SIZE,
             "Maximum bytes per second when sending a snapshot to a member, 0B for no limit")
             .byDefault("256MiB").from("64KiB").with(ZERO_DISABLES);

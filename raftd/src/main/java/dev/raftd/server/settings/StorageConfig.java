@@ -24,7 +24,7 @@ public record StorageConfig(Path dataDirAsGiven, boolean fsync, Tuning tuning, l
 
     /// Sizes of stored data, and rates of background work. [SettingTable] explains each; 0 stands for none.
     public record Tuning(long snapshotLogBytes, long retainEntries, LogSizes log, long scrubBytesPerSecond, long snapshotBytesPerSecond,
-            int journeyEntries, long snapshotEvery) {}
+            int journeyEntries) {}
 
     /// Sizes of the log in bytes.
     ///
@@ -52,15 +52,12 @@ public record StorageConfig(Path dataDirAsGiven, boolean fsync, Tuning tuning, l
     static StorageConfig of(Sources sources, String defaultDataDir) throws UsageException {
         Path given = sources.find(DATA_DIR);
         Path dir = given != null ? given : OptionValues.pathAsGiven("--data-dir", defaultDataDir);
-        if (sources.find(SNAPSHOT_EVERY) != null) {
-            sources.warn("--snapshot-every is deprecated; use --snapshot-log-size");
-        }
         if (sources.find(WAL_DIR) != null) {
             sources.warn("--wal-dir has no effect in raftd");
         }
         LogSizes log = new LogSizes(sources.get(SEGMENT_SIZE), sources.get(CACHE_SIZE, 0L), sources.get(RESERVE_SIZE));
         Tuning tuning = new Tuning(sources.get(SNAPSHOT_LOG_SIZE), sources.get(RETAIN), log, sources.get(SCRUB_RATE),
-                sources.get(SNAPSHOT_RATE), sources.get(JOURNEY_ENTRIES), sources.get(SNAPSHOT_EVERY, 0L));
+                sources.get(SNAPSHOT_RATE), sources.get(JOURNEY_ENTRIES));
         int levelMax = sources.get(MAX_FORMAT_LEVEL);
         check(levelMax >= FormatLevel.WRITTEN_MIN, "--max-format-level: " + levelMax + " is below " + FormatLevel.WRITTEN_MIN
                 + ", the lowest level that this release writes; remove the flag, or stay with the previous release");

@@ -185,14 +185,6 @@ class StartInputTest {
     }
 
     @Test
-    void theDeprecatedSnapshotIntervalIsAccepted() throws UsageException, IOException {
-        StartCommand command = new StartCommand();
-        new CommandLine(command).parseArgs("--id", "1", "--snapshot-every", "50");
-        assertThat(command.config().storage().tuning().snapshotEvery()).isEqualTo(50);
-        assertRefused(start(temporary, "--snapshot-every", "0"), ExitStatus.USAGE, "usage", "--snapshot-every");
-    }
-
-    @Test
     void tenMinutesThatWereAskedForAreNotTheDefaultRetention() throws UsageException {
         assertThat(retention("").time()).hasMinutes(10);
         assertThat(retention("").isDefault()).isTrue();

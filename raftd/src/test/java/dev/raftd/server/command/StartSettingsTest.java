@@ -227,12 +227,11 @@ final class StartSettingsTest {
     }
 
     @Test
-    void deprecatedNamesKeepWorking() throws IOException {
-        environment.put("RAFTD_LOG", "DEBUG");
-        CheckResult result = yaml(MEMBER + "snapshot-every: 50");
-        assertThat(result.row("log-level")).isEqualTo("DEBUG variable RAFTD_LOG");
-        assertThat(result.row("snapshot-every")).startsWith("50 file");
-        assertThat(result.err()).contains("--snapshot-every is deprecated");
+    void aVariableThatIsOnlyTheStartOfANameHasNoEffect() throws IOException {
+        environment.put("RAFTD_LOG", "debug");
+        CheckResult result = yaml(MEMBER);
+        assertThat(result.err()).contains("RAFTD_LOG is unknown and has no effect");
+        assertThat(result.row("log-level")).startsWith("info");
     }
 
     @Test

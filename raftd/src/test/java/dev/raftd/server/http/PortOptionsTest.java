@@ -2,7 +2,6 @@ package dev.raftd.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.raftd.server.gate.RequestLimits;
 import dev.raftd.server.net.HttpConfig;
 import java.io.IOException;
@@ -106,12 +105,12 @@ final class PortOptionsTest extends ServerTest {
         }
     }
 
+    /// A client that pages with an ignored parameter would read the first page for ever.
     @Test
-    void aPageCanStartAfterAKey() throws IOException {
-        for (String key : List.of("a", "b", "c")) {
-            ask("PUT /v1/kv/" + key, "{\"value\":\"v\"}");
-        }
-        assertThat(new ObjectMapper().readTree(ask("GET /v1/kv?after=a").body()).findValuesAsText("key")).containsExactly("b", "c");
+    void aListRefusesTheParameterThatResumesAWatch() throws IOException {
+        RawClient.Response response = ask("GET /v1/kv?after=a");
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.body()).contains("after", "page");
     }
 
     @Test

@@ -185,15 +185,6 @@ class CompactorTest implements LogWriter.LogWriterListener {
     }
 
     @Test
-    void theMaximumNumberOfEntriesTriggersASnapshotOfALargeStore() {
-        Compactor compactor = compactor(new ReplicaConfig.Compaction(1_000 * ENTRY_BYTES, 0, 0, 1, () -> {}));
-        for (int index = 1; index <= 100; index++) {
-            apply(compactor, 1);
-            assertThat(newest()).isEqualTo(index);
-        }
-    }
-
-    @Test
     void aReceivedSnapshotCountsAsTheLastOne() {
         Compactor compactor = compactor(0);
         apply(compactor, SNAPSHOT_ENTRIES - 1);
