@@ -13,28 +13,29 @@ import org.junit.jupiter.api.Test;
 /// The manual's table of alarms comes from [Effects]. `-Dgenerate` rewrites it.
 class AlarmTableTest {
     private static final Path PAGE = Path.of(System.getProperty("top.dir"), "docs/reference/failures.md");
-    private static final String HEAD = "| alarm | meaning | refuses | leads | etcd's API shows | ends |\n|---|---|---|---|---|---|\n";
+    private static final String HEAD = "| alarm | meaning | the member refuses | in Raft, the member | etcd's API shows "
+            + "| the alarm ends |\n|---|---|---|---|---|---|\n";
 
     /// Empty for the rows without an alarm of their own.
     private static String meaning(Effects row) {
         return switch (row) {
-            case DIVERGED -> "[this store differs](#when-members-disagree)";
-            case FOUNDED_TWICE -> "[founded a second cluster](membership.md#no-second-cluster)";
-            case DIRECTORY_LOST -> "[directory gone](#a-running-member-loses-its-directory)";
+            case DIVERGED -> "[this member's store differs from the majority](#when-members-disagree)";
+            case FOUNDED_TWICE -> "[this member has founded a second cluster](membership.md#no-second-cluster)";
+            case DIRECTORY_LOST -> "[the data directory is gone](#a-running-member-loses-its-directory)";
             case ROLLED_BACK -> "[acknowledged writes are missing](archive.md#after-a-rollback)";
             case COPY_STOPPED -> "[a copy no longer follows](copy.md#when-something-fails)";
-            case DISK_FULL -> "[disk full](#disks)";
-            case FENCED -> "CORRUPT is active; critical";
-            case STORE_FULL -> "[quota or index limit](capacity.md#size-of-the-store); critical";
-            case ENTRIES_MISSING -> "acknowledged entries are lost";
-            case MOVED -> "[new peer URL](membership.md#a-moved-member)";
-            case STORES_DIFFER -> "[other stores differ](#when-members-disagree)";
-            case SECOND_CLUSTER -> "[two clusters, one id](membership.md#no-second-cluster)";
-            case CLONE_SEEN -> "[clone refused](membership.md#a-clone)";
+            case DISK_FULL -> "[the disk is full](#disks)";
+            case FENCED -> "etcd's alarm CORRUPT is active, which is critical for the cluster";
+            case STORE_FULL -> "[the store is full](capacity.md#size-of-the-store), which is critical for the cluster";
+            case ENTRIES_MISSING -> "the log lacks entries that this member has acknowledged";
+            case MOVED -> "[this member runs at a new peer URL](membership.md#a-moved-member)";
+            case STORES_DIFFER -> "[the stores of other members differ](#when-members-disagree)";
+            case SECOND_CLUSTER -> "[two clusters have the same id](membership.md#no-second-cluster)";
+            case CLONE_SEEN -> "[a clone of a member was refused](membership.md#a-clone)";
             case TERM_JUMP -> "a peer's term is implausible";
             case INVALID_MESSAGE -> "a peer contradicts itself";
-            case CONNECTION_LIMIT -> "[new clients rejected](limits.md)";
-            case TLS_RELOAD_FAILED -> "[bad file](tls.md#reloading)";
+            case CONNECTION_LIMIT -> "[new clients are rejected](limits.md)";
+            case TLS_RELOAD_FAILED -> "[a new TLS file is unusable](tls.md#reloading)";
             case REMOVED, STOPPED, DRAINING, MOVE_CONFIRMED, UNKNOWN -> "";
         };
     }
@@ -49,20 +50,25 @@ class AlarmTableTest {
         };
         String leads = switch (row.role) {
             case USUAL -> "";
-            case HANDS_OVER, LEADS_LAST -> "last";
-            case WITHDRAWN -> "never";
+            case HANDS_OVER -> "transfers its leadership";
+            case LEADS_LAST -> "leads only if no other member can";
+            case WITHDRAWN -> "neither leads nor votes";
         };
         String etcd = switch (row.etcd) {
             case NOTHING -> "";
-            case ERROR -> "error";
-            case OTHERS_CORRUPT -> "their CORRUPT";
-            case NOSPACE, CORRUPT -> "error, " + row.etcd;
+            case ERROR -> "an error";
+            case OTHERS_CORRUPT -> "CORRUPT for those members";
+            case NOSPACE, CORRUPT -> "an error, and " + row.etcd;
         };
         String ends = switch (row.end) {
-            case CAUSE -> "with cause";
-            case QUIET -> "when quiet";
-            case EXIT -> "at exit";
-            case VERDICT -> "[stored](#stored-verdicts)";
+            case CAUSE -> "as soon as its cause is gone";
+            case QUIET -> switch (row) {
+                case CLONE_SEEN -> "a minute after the last refusal";
+                case TERM_JUMP, INVALID_MESSAGE -> "after ten minutes of normal messages";
+                default -> "ten seconds after the fault was last seen";
+            };
+            case EXIT -> "when the member exits";
+            case VERDICT -> "[when the member's data is replaced](#stored-verdicts)";
         };
         return ("| `" + row.code + "` | " + String.join(" | ", meaning(row), refuses, leads, etcd, ends) + " |\n").replace("  ", " ");
     }
