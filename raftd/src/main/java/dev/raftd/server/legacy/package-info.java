@@ -8,6 +8,8 @@
 /// level 2 that were applied without the data before them.
 ///
 /// The package knows neither the store nor the log, so that both can call it.
+///
+/// Threads: none of its own. A [LegacyReplay] is confined to the raft loop, and a [LegacySnapshot] to the thread that reads the file.
 @NullMarked
 package dev.raftd.server.legacy;
 
