@@ -38,9 +38,9 @@ final class SummaryLineTest {
         report("A", "");
         report("B", "<skipped message=\"Assumption failed: etcd is not installed; run .ci/install-tools\"/>");
         report("C", "<skipped><![CDATA[org.opentest4j.TestAbortedException: Assumption failed: etcd is not installed\n]]></skipped>");
-        report("D", "<skipped message=\"release cb02a0aa is not built\"/>");
+        report("D", "<skipped message=\"release 5376a700 is not built\"/>");
         assertThat(checkout.run(COMMAND)).isEqualTo(new Checkout.Result(0,
-                "Tests: 1 passed, 0 failed, 3 skipped; missing: etcd, release cb02a0aa (see Tools in docs/testing.md)"));
+                "Tests: 1 passed, 0 failed, 3 skipped; missing: etcd, release 5376a700 (see Tools in docs/testing.md)"));
         assertThat(checkout.run(".ci/summarize */target/*/*.xml").status()).as("in the gate").isEqualTo(1);
     }
 

@@ -214,6 +214,7 @@ final class UpgradeIT {
         restart(1, Dist.HOME);
         lead(1);
         assertThat(raftctl(2, "role", "add", "app")).contains("app");
+        assertThat(raftctl(2, "limit", "set", "--client", "batch", "--rate", "5")).contains("batch");
         awaitWrites(30);
         isWriting = false;
         writes.get();

@@ -1,5 +1,6 @@
 package dev.raftd.server.follow;
 
+import dev.raftd.api.Advice;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.server.kv.FollowCommand;
 import dev.raftd.server.kv.FollowState;
@@ -27,12 +28,21 @@ record CopyContext(CopySettings settings, CopyHost host, SourceMember.Dialer dia
         private static final long serialVersionUID = 1L;
 
         private final @Nullable StoreRefusal refusal;
+        private final transient Advice advice;
 
         private NotApplied(Failure failure, @Nullable StoreRefusal refusal) {
-            super("the copy cannot store a change: " + failure.detail() + "; " + (failure.code() == ErrorCode.BODY_TOO_LARGE
-                    ? "delete that value on the source, compact it, and start a new copy"
-                    : next(refusal)));
             this.refusal = refusal;
+            String fault = refusal == StoreRefusal.INDEX_FULL
+                    ? "the index has reached its limit in the heap of a member"
+                    : failure.detail();
+            advice = new Advice("the copy cannot store a change: " + fault, failure.code() == ErrorCode.BODY_TOO_LARGE
+                    ? "delete that value on the source, compact it, and start a new copy"
+                    : next(refusal));
+        }
+
+        @Override
+        public String getMessage() {
+            return advice.sentence();
         }
 
         /// The usual advice is to delete keys, which only the source can do.
@@ -41,7 +51,8 @@ record CopyContext(CopySettings settings, CopyHost host, SourceMember.Dialer dia
                 return "restart each member of the copy with a larger --quota, before the source compacts the missing revisions";
             }
             return refusal == StoreRefusal.INDEX_FULL
-                    ? "do so on the copy before the source compacts the missing revisions"
+                    ? "restart each member of the copy with a larger heap (RAFTD_JAVA_OPTS=-Xmx...), and a larger --index-limit if it is "
+                            + "set, before the source compacts the missing revisions"
                     : "the leader retries; 'raftctl why' shows what delays the copy's log";
         }
 
@@ -49,6 +60,18 @@ record CopyContext(CopySettings settings, CopyHost host, SourceMember.Dialer dia
         StoreRefusal refusal() {
             return refusal;
         }
+    }
+
+    /// Null unless the task has a lasting failure.
+    static @Nullable Advice advice(TaskFailure task) {
+        String message = task.message();
+        Advice ofCause = switch (task.cause()) {
+            case SourceException e -> e.advice();
+            case NotApplied e -> e.advice;
+            case null, default -> null;
+        };
+        // after a crash of the task, the cause is that of an earlier failure
+        return message == null ? null : ofCause != null && ofCause.sentence().equals(message) ? ofCause : new Advice(message, null);
     }
 
     TaskFailure failureOf(String task) {

@@ -1,5 +1,6 @@
 package dev.raftd.server.follow;
 
+import dev.raftd.api.Advice;
 import dev.raftd.api.FollowStatus;
 import dev.raftd.api.StoredTexts;
 import dev.raftd.server.kv.FollowState;
@@ -120,11 +121,12 @@ public final class CopyDriver {
         FollowStatus.SourceStatus source = new FollowStatus.SourceStatus(
                 follow.phase() == FollowState.Phase.PROMOTED ? follow.contact().urls() : urls(),
                 HexFormat.of().toHexDigits(follow.contact().clusterId()), monitor.version(), sourceRevision, monitor.contactMillis());
-        String problem = problem(follow);
+        Advice problem = problem(follow);
         return new FollowStatus(lowerCase(follow.phase()), source, leads, store.revision(),
-                measures ? sourceRevision - store.revision() : 0, measures ? lag.lagMillis() : 0, problem,
+                measures ? sourceRevision - store.revision() : 0, measures ? lag.lagMillis() : 0,
+                problem == null ? null : problem.sentence(),
                 follow.isVerifying(), result(follow.verification()), measures ? warnings(store, follow) : List.of(),
-                progress(follow.attempt()), problem == null ? null : StoredTexts.advice(problem),
+                progress(follow.attempt()), problem,
                 measures ? polls.sourceAlarms() : List.of());
     }
 
@@ -143,35 +145,38 @@ public final class CopyDriver {
                 takeover.strayKeys(), FollowStatus.SwitchStatus.hasFailed(step) ? StoredTexts.advice(attempt.detail()) : null);
     }
 
-    /// Has the form `FAULT; NEXT`, because the log stores such a text if it stops the copy or fails a switch.
-    private @Nullable String problem(FollowState follow) {
+    /// The reasons for a lockout and for a stop are stored as text.
+    private @Nullable Advice problem(FollowState follow) {
         String refusal = lockout.refusal();
         if (refusal != null) {
-            return refusal;
+            return StoredTexts.advice(refusal);
         }
         return switch (follow.phase()) {
             case STANDBY, FORWARDING, SWITCHING ->
                 first(Stream.concat(Stream.of(monitor.trouble(), copier.trouble(), fence.trouble()), polls.troubles()));
             case SWITCHED -> {
-                String trouble = first(Stream.of(fence.trouble(), leases.trouble()));
+                Advice trouble = first(Stream.of(fence.trouble(), leases.trouble()));
                 yield trouble != null ? trouble : strayWrites(Objects.requireNonNull(follow.attempt()).takeover());
             }
-            case STOPPED -> follow.stopReason() + "; " + CopyContext.AFTER_STOP;
+            case STOPPED -> StoredTexts.advice(follow.stopReason() + "; " + CopyContext.AFTER_STOP);
             case PROMOTED -> null;
         };
     }
 
-    private static @Nullable String first(Stream<TaskFailure> troubles) {
-        return troubles.map(TaskFailure::message).filter(Objects::nonNull).findFirst().orElse(null);
+    private static @Nullable Advice first(Stream<TaskFailure> troubles) {
+        return troubles.map(CopyContext::advice).filter(Objects::nonNull).findFirst().orElse(null);
     }
 
-    private static @Nullable String strayWrites(SwitchAttempt.Takeover takeover) {
+    private static @Nullable Advice strayWrites(SwitchAttempt.Takeover takeover) {
         return takeover.strayRevision() == 0
                 ? null
-                : "the source's fence was lifted, and this cluster lacks its writes after revision " + takeover.revision() + ", up to "
-                        + takeover.strayRevision() + "; list them on the source with \"etcdctl watch --prefix '' --rev "
-                        + (takeover.revision() + 1)
-                        + "\", repeat here those that you need, but not the expiries of leases, stop the source, and run 'raftctl follow finish'";
+                : new Advice(
+                        "the source's fence was lifted, and this cluster lacks its writes after revision " + takeover.revision()
+                                + ", up to "
+                                + takeover.strayRevision(),
+                        "list them on the source with \"etcdctl watch --prefix '' --rev "
+                                + (takeover.revision() + 1)
+                                + "\", repeat here those that you need, but not the expiries of leases, stop the source, and run 'raftctl follow finish'");
     }
 
     private List<String> warnings(StoreState store, FollowState follow) {

@@ -86,7 +86,7 @@ record CopyVerifier(CopyContext context, long term, long request, long watchedMe
         SourceMember.KeysHash source = member.hash();
         if (!context.awaitRevision(source.revision(), CATCH_UP_MILLIS)) {
             throw new SourceException(SourceFault.UNREACHABLE,
-                    "the copy has not reached revision " + source.revision() + " of the source; repeat this when it has caught up");
+                    "the copy has not reached revision " + source.revision() + " of the source", "repeat this when it has caught up");
         }
         if (source.compacted() > context.host().state().position().compacted()) {
             context.commit(new FollowCommand.CopyCompaction(term, source.compacted()));
@@ -96,15 +96,14 @@ record CopyVerifier(CopyContext context, long term, long request, long watchedMe
                 HashPair hashes = new HashPair(source, context.settings().hasher().hash(view, source.revision()));
                 if (hashes.copy != source.hash() && source.compacted() > 0 && !hasOlderKey(view, source.revision())) {
                     throw new SourceException(SourceFault.REFUSED, "the hashes differ at revision " + source.revision()
-                            + ", but that of an etcd without keys also covers what its compaction has not removed yet; "
-                            + "repeat this when the compaction has ended, or when the source has keys again");
+                            + ", but that of an etcd without keys also covers what its compaction has not removed yet",
+                            "repeat this when the compaction has ended, or when the source has keys again");
                 }
                 return hashes;
             }
             if (attempt == HASHES_MAX || !context.follow().isForwarding()) {
                 throw new SourceException(SourceFault.REFUSED, "the source is compacted at revision " + source.compacted()
-                        + ", but the copy at " + view.compactedRevision()
-                        + "; repeat this, or start a new copy if the source was restored");
+                        + ", but the copy at " + view.compactedRevision(), "repeat this, or start a new copy if the source was restored");
             }
         }
         return hashes(member, attempt + 1);

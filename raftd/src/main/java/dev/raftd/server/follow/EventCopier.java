@@ -209,7 +209,7 @@ final class EventCopier {
             long compacted = member.compactedAbove(copied);
             if (compacted == 0) {
                 throw new SourceException(SourceFault.REFUSED, "the source ends the watch after revision " + copied
-                        + ", although it has not compacted it; check the source's log and memory");
+                        + ", although it has not compacted it", "check the source's log and memory");
             }
             return new Finding(copied, "the source has compacted its history up to revision " + compacted + ", but the copy is at " + copied
                     + ", so the copy was behind for too long or the source was restored");

@@ -87,7 +87,7 @@ final class InheritedLeases {
         }
         if (renewed != 0) {
             throw SwitchChecks.obstacle("lease " + HexFormat.of().toHexDigits(renewed) + " is kept alive on the fenced source, by an "
-                    + "election there or by a client that reads stale data; move that client to this cluster, and stop the source");
+                    + "election there or by a client that reads stale data", "move that client to this cluster, and stop the source");
         }
     }
 
@@ -114,7 +114,7 @@ final class InheritedLeases {
                 return;
             }
             throw new SourceException(SourceFault.UNREACHABLE, "leases from before the switch cannot expire, because the source may still "
-                    + "renew them (" + failure.finding() + "); stop all its members, and run 'raftctl follow finish'");
+                    + "renew them (" + failure.advice().fault() + ")", "stop all its members, and run 'raftctl follow finish'");
         }
         long sinceMillis = goneMillis == null ? context.clock().now() : goneMillis;
         goneMillis = sinceMillis;

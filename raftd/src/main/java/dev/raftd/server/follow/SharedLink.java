@@ -35,7 +35,7 @@ final class SharedLink {
     private SourceMember connect() throws SourceException {
         if (!isDialling.compareAndSet(false, true)) {
             SourceException last = lastFailure;
-            throw last != null ? last : SwitchChecks.obstacle("the connection to the source takes too long; check the source");
+            throw last != null ? last : SwitchChecks.obstacle("the connection to the source takes too long", "check the source");
         }
         try {
             SourceMember member = current.get();

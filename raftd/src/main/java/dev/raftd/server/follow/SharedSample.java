@@ -29,7 +29,7 @@ final class SharedSample {
         while (last.number <= tooOld) {
             long waitedMillis = context.clock().now() - startMillis;
             if (waitedMillis >= timeoutMillis) {
-                throw SwitchChecks.obstacle("the source's answer takes too long; check the source");
+                throw SwitchChecks.obstacle("the source's answer takes too long", "check the source");
             }
             if (isAsking.compareAndSet(false, true)) {
                 ask();

@@ -1,5 +1,7 @@
 package dev.raftd.server.follow;
 
+import dev.raftd.api.Advice;
+
 /// A call of the source has failed. The message names the URL and the next step, and no keys.
 public final class SourceException extends Exception {
     private static final long serialVersionUID = 1L;
@@ -27,30 +29,24 @@ public final class SourceException extends Exception {
     }
 
     private final SourceFault fault;
-    private final String finding;
+    private final transient Advice advice;
 
     public SourceException(SourceFault fault, String message) {
-        super(message);
-        this.fault = fault;
-        finding = message;
+        this(fault, new Advice(message, null));
     }
 
     public SourceException(SourceFault fault, String finding, String next) {
-        super(finding + "; " + next);
-        this.fault = fault;
-        this.finding = finding;
+        this(fault, new Advice(finding, next));
     }
 
-    /// The same failure as another fault, with a remark at the end of its message.
-    SourceException(SourceFault fault, SourceException failure, String remark) {
-        super(failure.detail() + remark);
+    SourceException(SourceFault fault, Advice advice) {
+        super(advice.sentence());
         this.fault = fault;
-        finding = failure.finding;
+        this.advice = advice;
     }
 
-    /// The message without its next step, if that was given separately.
-    String finding() {
-        return finding;
+    Advice advice() {
+        return advice;
     }
 
     public SourceFault fault() {

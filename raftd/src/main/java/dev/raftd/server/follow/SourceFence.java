@@ -75,7 +75,7 @@ final class SourceFence {
             trouble.forget();
         } else {
             trouble.failed(SwitchChecks.obstacle("the source does not answer, so its fence cannot be checked, and its leases cannot "
-                    + "expire; make sure that all its members are stopped, and run 'raftctl follow finish'"));
+                    + "expire", "make sure that all its members are stopped, and run 'raftctl follow finish'"));
         }
     }
 
@@ -122,7 +122,7 @@ final class SourceFence {
             source.setFence(fence, true);
         }
         if (!source.isFenced(fence)) {
-            throw SwitchChecks.obstacle("the source accepts writes, and cannot be fenced again; stop all its members now");
+            throw SwitchChecks.obstacle("the source accepts writes, and cannot be fenced again", "stop all its members now");
         }
         LOG.warn("the source's fence was lifted, and stands again; stop all members of the source");
     }

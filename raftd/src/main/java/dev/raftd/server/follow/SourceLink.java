@@ -1,5 +1,6 @@
 package dev.raftd.server.follow;
 
+import dev.raftd.api.Advice;
 import dev.raftd.server.follow.SourceException.SourceFault;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,8 +47,10 @@ final class SourceLink {
         SourceException best = ofUrls.stream().filter(e -> !isProtected || e.fault() != SourceFault.OTHER_CLUSTER)
                 .max(Comparator.comparing(SourceException::fault)).orElseThrow();
         boolean isMixed = best.fault() == SourceFault.OTHER_CLUSTER && ofUrls.stream().anyMatch(e -> e.fault() != best.fault());
+        Advice advice = best.advice();
+        String remark = urls.size() == 1 || best.fault() == SourceFault.OTHER_HISTORY ? "" : "; no other URL of the source works either";
         throw new SourceException(isMixed ? SourceFault.REFUSED : best.fault(),
-                best, urls.size() == 1 || best.fault() == SourceFault.OTHER_HISTORY ? "" : "; no other URL of the source works either");
+                advice.next() == null ? new Advice(advice.fault() + remark, null) : new Advice(advice.fault(), advice.next() + remark));
     }
 
     /// Whether the last call that has failed proves that no member of the source runs at any URL.

@@ -51,8 +51,8 @@ final class SourceMembers implements AutoCloseable {
         }
         for (SourceVoter voter : leaderFirst().getFirst().voters()) {
             if (!ids.contains(voter.id()) && voter.clientUrls().stream().noneMatch(failed::containsKey)) {
-                throw SwitchChecks.obstacle("no URL in --follow leads to its member " + Long.toHexString(voter.id())
-                        + "; restart the copy's members with the client URLs of all voters");
+                throw SwitchChecks.obstacle("no URL in --follow leads to its member " + Long.toHexString(voter.id()),
+                        "restart the copy's members with the client URLs of all voters");
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.raftd.server.follow;
 
+import dev.raftd.api.Advice;
 import dev.raftd.server.follow.SourceException.SourceFault;
 import dev.raftd.server.follow.SourceMember.AuthVersion;
 import dev.raftd.server.kv.AuthState;
@@ -50,8 +51,9 @@ final class SourceUsers {
     static void requireNotOlder(long revision, AuthState known) throws SourceException {
         if (revision < known.revision()) {
             throw new SourceException(SourceFault.REFUSED, "the source's auth revision is " + revision + ", but the copy has "
-                    + known.revision() + "; compare 'etcdctl auth status' on the source's members; if the source was restored, "
-                    + "start a new copy");
+                    + known.revision(),
+                    "compare 'etcdctl auth status' on the source's members; if the source was restored, "
+                            + "start a new copy");
         }
     }
 
@@ -62,10 +64,11 @@ final class SourceUsers {
         while (users != null && users.isNewerThan(host.state().auth())) {
             long waitedMillis = clock.now() - startMillis;
             if (waitedMillis >= timeoutMillis) {
-                String failure = downloading.message();
-                throw new SourceException(SourceFault.REFUSED,
-                        "the source's users or roles have changed, and the copy holds back everything newer until it has them"
-                                + (failure == null ? "; wait until it has downloaded a snapshot of the source" : ", but " + failure));
+                Advice failure = CopyContext.advice(downloading);
+                String held = "the source's users or roles have changed, and the copy holds back everything newer until it has them";
+                throw failure == null
+                        ? new SourceException(SourceFault.REFUSED, held, "wait until it has downloaded a snapshot of the source")
+                        : new SourceException(SourceFault.REFUSED, new Advice(held + ", but " + failure.fault(), failure.next()));
             }
             if (!isWanted.getAndSet(true)) {
                 wakeDownload.run();

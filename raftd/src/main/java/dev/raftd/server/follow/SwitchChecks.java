@@ -50,6 +50,10 @@ record SwitchChecks(CopyContext context, SwitchAttempt attempt, LongSupplier wat
         return new SourceException(SourceFault.REFUSED, reason);
     }
 
+    static SourceException obstacle(String reason, String next) {
+        return new SourceException(SourceFault.REFUSED, reason, next);
+    }
+
     private static void checkCopy(StoreState store) throws SourceException {
         if (store.isFull() || store.spaceAlarm() || store.corruptAlarm()) {
             throw obstacle("the copy is full or has an alarm, so it would refuse writes; run 'raftctl why' for the next step");

@@ -29,6 +29,7 @@ public final class StoreImport {
     private long reached = 1;
     private long bumpRecord;
     private long indexBytes;
+    private long tombstoneBytes;
     private ImportedUsers users = ImportedUsers.NONE;
     private Ancestry ancestry = Ancestry.NONE;
 
@@ -50,7 +51,8 @@ public final class StoreImport {
 
     private void add(KeyVersion version) {
         versions.add(version);
-        indexBytes += version.isTombstone() ? 0 : version.size() - version.diskBytes();
+        indexBytes += version.size() - version.diskBytes();
+        tombstoneBytes += version.isTombstone() ? version.size() : 0;
     }
 
     /// Records a revision at which no key changed.
@@ -75,9 +77,10 @@ public final class StoreImport {
         users = all;
     }
 
-    /// The size that counts towards the index limit so far. As in a running store, tombstones do not count.
-    public long indexBytes() {
-        return indexBytes;
+    /// Whether the versions so far are too many. As in a running store, tombstones do not count towards the index limit. But the import
+    /// needs more memory than its result, so they must not take the index beyond half of the heap.
+    public boolean exceeds(long indexBytesMax, long heapBytes) {
+        return indexBytes - tombstoneBytes > indexBytesMax || indexBytes > Math.max(indexBytesMax, heapBytes / 2);
     }
 
     public void descendFrom(Ancestry inherited) {

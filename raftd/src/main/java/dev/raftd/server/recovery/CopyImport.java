@@ -26,10 +26,10 @@ public final class CopyImport {
     /// The snapshot's store, which reads its large values from the file.
     ///
     /// @param url where it came from
-    public static KvStore store(SourceFile file, String url, long indexBytesMax) throws RecoveryException {
+    public static KvStore store(SourceFile file, String url, long indexBytesMax, long heapBytes) throws RecoveryException {
         try {
             EtcdBackup.verifyHash(file.file());
-            return EtcdBackup.read(file.file(), file.path(), true, indexBytesMax).store();
+            return EtcdBackup.read(file.file(), file.path(), true, store -> store.exceeds(indexBytesMax, heapBytes)).store();
         } catch (EtcdBackup.IndexTooLargeException e) {
             throw new RecoveryException(RecoveryFault.NO_ROOM, "the keys and the history of " + url + " need more than the index limit of "
                     + ByteSizes.rounded(indexBytesMax) + "; set a larger heap (RAFTD_JAVA_OPTS=-Xmx...), and a larger --index-limit if "

@@ -1,5 +1,6 @@
 package dev.raftd.server.recovery;
 
+import java.util.function.Predicate;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
@@ -39,20 +40,20 @@ record EtcdBackup(KvStore store, long appliedIndex) {
     ///
     /// @throws BoltException if the file is not an etcd database, or is damaged
     static EtcdBackup read(DiskFile file, String path) throws IOException {
-        return read(file, path, false, Long.MAX_VALUE);
+        return read(file, path, false, _ -> false);
     }
 
     /// @param isCopy leaves out what is wrong for a copy: the remaining time of leases, which it does not see renewed, and the right to
     ///               continue the source's archive
-    /// @throws IndexTooLargeException before the versions take more memory than `indexBytesMax`
-    static EtcdBackup read(DiskFile file, String path, boolean isCopy, long indexBytesMax) throws IOException {
+    /// @throws IndexTooLargeException as soon as `isTooLarge` holds for the versions so far
+    static EtcdBackup read(DiskFile file, String path, boolean isCopy, Predicate<StoreImport> isTooLarge) throws IOException {
         BoltReader database = new BoltReader(file::read, file.size());
         StoreImport store = new StoreImport(new SourceValues(SourceFile.plain(file, path)));
         Map<String, byte[]> meta = entries(database, "meta");
         try {
             database.visitPlaced("key", (revision, encoded, offset) -> {
                 importVersion(revision, encoded, offset, store);
-                if (store.indexBytes() > indexBytesMax) {
+                if (isTooLarge.test(store)) {
                     throw new IndexTooLargeException();
                 }
             });

@@ -14,7 +14,7 @@ import dev.raftd.server.http.JsonBodies;
 import dev.raftd.server.http.Query;
 import org.jspecify.annotations.Nullable;
 
-/// Lists, sets and removes the limits on clients and prefixes. A request that sets one is forwarded to the leader.
+/// Lists, sets and removes the limits on clients and prefixes.
 final class LimitsEndpoint {
     private final ObjectReader reader = JsonBodies.reader(Limit.class).without(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
     private final ObjectWriter writer = JsonBodies.writer(LimitsResponse.class);

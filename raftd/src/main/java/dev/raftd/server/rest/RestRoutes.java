@@ -44,6 +44,7 @@ public final class RestRoutes {
                 forwarded(Route.get(LEASE, "lease", Access.KEYS, leases::show)),
                 forwarded(Route.post(LEASE + "/" + Paths.KEEP_ALIVE, "lease_keep_alive", Access.KEYS, false, leases::keepAlive)),
                 Route.get(Paths.LIMITS, "limits", Access.ROOT, clientLimits::list),
+                // only a follower of release 0.6.0 forwards it
                 forwarded(new Route(HttpMethod.PUT, Paths.LIMITS, "limit_set", Access.ROOT, Route.BodyKind.JSON, clientLimits::set)),
                 Route.delete(Paths.LIMITS, "limit_remove", Access.ROOT, clientLimits::remove),
                 Route.post(Paths.FOLLOW_VERIFY, "follow_verify", Access.ROOT, false, follow::verify),

@@ -41,7 +41,7 @@ record SourceErrors(String url, boolean hasCertificate, boolean hasLogin) {
         return failure(SourceFault.REFUSED, finding, next);
     }
 
-    /// A diagnosis finds the next step after the first semicolon.
+    /// The log may store the failure as one text, in which the first semicolon precedes the next step.
     SourceException failure(SourceFault fault, String finding, String next) {
         return new SourceException(fault, url + " " + finding.replace("; ", ", "), next);
     }

@@ -1,5 +1,6 @@
 package dev.raftd.server.startup;
 
+import dev.raftd.server.memory.MemoryPlan;
 import dev.raftd.api.ArchiveProgress;
 import dev.raftd.server.follow.SourceException;
 import dev.raftd.server.kv.FollowState;
@@ -72,7 +73,8 @@ final class SourceImport {
             ImportRules.requireUnfenced(corruptIds, corruptIds.isEmpty() ? List.of() : source.voters());
             try (DownloadedSnapshot snapshot = source.snapshot(SPACE_FACTOR, progress)) {
                 progress.accept(new ArchiveProgress("reading", 0, 0));
-                KvStore store = CopyImport.store(snapshot.file(), source.url(), config.storage().size().indexBytesMax());
+                KvStore store = CopyImport.store(snapshot.file(), source.url(), config.storage().size().indexBytesMax(),
+                        MemoryPlan.processHeapBytes());
                 // a snapshot has no cluster id
                 long revision = source.revision();
                 FollowState.Contact contact = new FollowState.Contact(source.facts().clusterId(), config.follow().urls(),

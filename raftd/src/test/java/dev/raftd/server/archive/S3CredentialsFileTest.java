@@ -39,7 +39,7 @@ final class S3CredentialsFileTest {
     @ParameterizedTest
     @ValueSource(strings = {"[default]|ID=x|SECRET=y|[default]|ID=a|SECRET=b", "ID=x|ID=a|SECRET=b", "Keys of the backup|ID=a|SECRET=b|EOF",
             "region=r|  ID=a|  SECRET=b", "ID=a|SECRET=b|  region=r", "[default|ID=a|SECRET=b"})
-    void filesThatRelease030AcceptedGiveTheSameKeys(String text) throws IOException {
+    void looseSpellingsGiveTheSameKeys(String text) throws IOException {
         assertThat(parse(text)).isEqualTo(new S3Credentials("a", "b", null));
     }
 

@@ -244,7 +244,7 @@ final class RestoreCommandTest {
         assertThat(completed("--backup-s3-region flag", variables)).containsExactlyInAnyOrder("--id=1", "--data-dir=variable",
                 "--backup-to=s3://bucket", "--backup-s3-region=flag");
         assertThat(completed("--id 9", variables)).as("another member").doesNotContain("--data-dir=variable");
-        assertThat(completed("file --id 1", variables)).as("a command of release 0.3.0").containsExactlyInAnyOrder("--id=1",
+        assertThat(completed("file --id 1", variables)).containsExactlyInAnyOrder("--id=1",
                 "--backup-s3-region=variable");
         assertThat(completed("file", Map.of("ETCD_NAME", "a", "ETCD_DATA_DIR", "d"))).containsExactlyInAnyOrder("--name=a", "--data-dir=d");
     }

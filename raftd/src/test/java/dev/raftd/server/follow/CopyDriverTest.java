@@ -29,6 +29,19 @@ final class CopyDriverTest extends ScriptedCopy {
     }
 
     @Test
+    void theNextStepOfAProblemIsNotTakenFromASemicolonInItsFault() {
+        refusal = new SourceException(SourceException.SourceFault.REFUSED, "a; b", "do this");
+        assertThat(run("events").problemAdvice()).returns("a; b", Advice::fault).matches(advice -> advice.next().startsWith("do this"));
+    }
+
+    @Test
+    void aCopyWithAFullIndexAdvisesOnlyWhatACopyCanDo() {
+        apply(new Command.Announce(1, "copy", "http://copy", 0, 50));
+        send(List.of(created("k", 2, 1)));
+        assertThat(run("events").problemAdvice().next()).startsWith("restart each member of the copy with a larger heap");
+    }
+
+    @Test
     void aSkippedRevisionStopsTheCopyAfterTheEarlierOnes() {
         send(List.of(created("a", 2, 1), created("b", 4, 1)));
         FollowStatus status = run("events");

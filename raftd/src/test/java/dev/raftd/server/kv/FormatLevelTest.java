@@ -1,5 +1,6 @@
 package dev.raftd.server.kv;
 
+import dev.raftd.api.KeyValue;
 import static dev.raftd.server.kv.StoreDriver.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -103,6 +104,19 @@ final class FormatLevelTest {
             assertThat(view.leaseCheckpoints()).isEqualTo(new LeaseCheckpoints(20_500, Map.of(1L, 50_000L)));
             assertThat(view.leases().stream().map(view.leaseCheckpoints()::remainingSeconds)).containsExactly(30L, 0L, 0L);
         }
+    }
+
+    /// The versions take 1,000 bytes, and their tombstones as many.
+    @ParameterizedTest
+    @CsvSource({"1000, 4000, false", "999, 4000, true", "1000, 3998, true", "2000, 100, false"})
+    void importedTombstonesCountOnlyTowardsTheHeap(long indexBytesMax, long heapBytes, boolean exceeds) {
+        StoreImport imported = new StoreImport(ValueFiles.NONE);
+        for (int i = 0; i < 10; i++) {
+            Bytes key = Bytes.utf8("%012d".formatted(i));
+            imported.put(new KeyValue(key, Bytes.EMPTY, 2, 2, 1, 0), i, 0, 0);
+            imported.delete(key, 3, i);
+        }
+        assertThat(imported.exceeds(indexBytesMax, heapBytes)).isEqualTo(exceeds);
     }
 
     @Test

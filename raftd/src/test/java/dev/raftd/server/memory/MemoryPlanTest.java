@@ -35,7 +35,7 @@ final class MemoryPlanTest {
         assertThat(MemoryPlan.defaultQuotaBytes(heap, 100 << 20)).isEqualTo(MemoryPlan.defaultIndexBytes(heap));
     }
 
-    /// Release cf918151 accepted 30 % of the heap above 256 MiB, and a store of small values is all index.
+    /// Stored data may fill 30 % of the heap above 256 MiB, and a store of small values is all index.
     @Test
     void theIndexHoldsEveryStoreOfEarlierReleases() {
         for (long heap = MemoryPlan.HEAP_BYTES_MIN; heap < 64L << 30; heap += heap / 10) {
