@@ -20,6 +20,10 @@ final class SimValues {
     private static final int KEY_COUNT = 4;
     private static final int KEPT_PUTS = 3;
     private static final int VIEW_ELECTIONS_MAX = 6;
+    /// Of the index limit. Such a key fills much of a small store, but too little for its history to give way.
+    private static final int LARGE_KEY_PERCENT = 40;
+    /// Each attempt takes a segment of the log.
+    private static final int LARGE_PUTS_MAX = 15;
 
     private final World world;
     private final SeededRandom random;
@@ -29,6 +33,9 @@ final class SimValues {
     final boolean givesWay;
     /// Low enough to be announced, but never reached; 0 for none.
     final long indexBytesMax;
+    /// The size of that key; 0 for none.
+    private final int largeKeyBytes;
+    private int largePuts;
     private int values;
 
     SimValues(World world) {
@@ -38,6 +45,7 @@ final class SimValues {
         hasDefaults = random.percent(15);
         indexBytesMax = random.percent(25) ? random.scaled(128 << 10, 512 << 10) : 0;
         givesWay = world.random.fork("retention").percent(50);
+        largeKeyBytes = world.random.fork("large key").percent(30) ? (int) (indexBytesMax * LARGE_KEY_PERCENT / 100) : 0;
     }
 
     /// Draws the settings of one process, so they differ between members and change with a restart.
@@ -57,6 +65,11 @@ final class SimValues {
     private void next() {
         if (world.haveFaultsEnded()) {
             return;
+        }
+        if (world.rules.stores.state().usage().liveBytes() < largeKeyBytes && largePuts++ < LARGE_PUTS_MAX) {
+            // the compare prevents a second version, which would fill the store
+            Compare isMissing = new Compare(KeyRange.prefix(Bytes.utf8("z")), Compare.Relation.EQUAL, new Compare.VersionOperand(0));
+            write(List.of(isMissing), put(Bytes.utf8("z".repeat(largeKeyBytes))));
         }
         Bytes key = Bytes.utf8(KEYS.from() + "" + random.below(KEY_COUNT));
         int kind = random.below(100);
