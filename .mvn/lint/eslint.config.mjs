@@ -11,5 +11,5 @@ export default [
     {files: [`${PAGE}/*.js`], languageOptions: {globals: globals.browser}},
     {ignores: [PAGE], languageOptions: {globals: globals.node}},
     // Browser tests run in Node.js and send functions to the page.
-    {files: ['raftctl/src/test/node/**/*.mjs'], languageOptions: {globals: globals.browser}},
+    {files: ['raftd/e2e/src/test/node/**/*.mjs'], languageOptions: {globals: globals.browser}},
 ];

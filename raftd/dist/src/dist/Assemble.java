@@ -271,7 +271,7 @@ final class Assemble {
 
     /// The commit of the sources, or nothing if it is unknown. It is in the launchers, so that a new commit alone changes no jar or cache.
     private String commit() throws IOException, InterruptedException {
-        var commit = Files.readString(top.resolve("raftctl/src/dist/commit")); // 'git archive' fills it in
+        var commit = Files.readString(top.resolve("raftd/dist/src/dist/commit")); // 'git archive' fills it in
         if (Files.exists(top.resolve(".git"))) {
             var git = new ProcessBuilder("sh", "-c", "git describe --always --abbrev=12 --exclude='*' --dirty=-modified")
                     .directory(top.toFile()).redirectError(ProcessBuilder.Redirect.DISCARD).start();
@@ -293,7 +293,7 @@ final class Assemble {
     private void script(String name, UnaryOperator<String> edit) throws IOException {
         var bin = Files.createDirectories(dist.resolve("bin"));
         var fresh = bin.resolve(name + ".new");
-        Files.writeString(fresh, edit.apply(Files.readString(top.resolve("raftctl/src/dist/bin").resolve(name))));
+        Files.writeString(fresh, edit.apply(Files.readString(top.resolve("raftd/dist/src/dist/bin").resolve(name))));
         Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rwxr-xr-x"));
         Files.move(fresh, bin.resolve(name), StandardCopyOption.ATOMIC_MOVE);
     }
@@ -325,7 +325,7 @@ final class Assemble {
         if (!found.isEmpty()) {
             return found.toString();
         }
-        var licenseTexts = top.resolve("raftctl/src/dist/licenses");
+        var licenseTexts = top.resolve("raftd/dist/src/dist/licenses");
         for (var text : list(licenseTexts)) {
             if (library.startsWith(text.getFileName().toString().replace(".txt", ""))) {
                 return Files.readString(text);
@@ -339,7 +339,7 @@ final class Assemble {
 
     private void documents() throws IOException {
         for (var name : List.of("LICENSE", "README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md",
-                "common/README.md", "raftd/alerts.yml", "raftd/deploy/grafana-dashboard.json", "raftd/src/site/page.png")) {
+                "common/README.md", "raftd/dist/alerts.yml", "raftd/dist/grafana-dashboard.json", "docs/images/page.png")) {
             Files.createDirectories(dist.resolve(name).getParent());
             replace(top.resolve(name), dist.resolve(name));
         }

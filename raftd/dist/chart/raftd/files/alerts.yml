@@ -1,1 +1,1 @@
-../../../../alerts.yml
+../../../alerts.yml

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Checks that the metrics and cause codes in `raftd/alerts.yml` exist.
+/// Checks that the metrics and cause codes in `raftd/dist/alerts.yml` exist.
 class AlertRulesTest {
     private static final Path TOP = Path.of(System.getProperty("top.dir"));
     private static final Pattern METRIC = Pattern.compile("\\braftd_[a-z_]+");
@@ -23,7 +23,7 @@ class AlertRulesTest {
     private static final Pattern REGISTERED = Pattern.compile("\"(raftd_[a-z_]+)\"");
 
     private static String rules() throws IOException {
-        return Files.readString(TOP.resolve("raftd/alerts.yml"));
+        return Files.readString(TOP.resolve("raftd/dist/alerts.yml"));
     }
 
     @Test

@@ -23,13 +23,13 @@ class OutageAlertsTest {
     @Test
     @Tag("gate")
     void rulesFireForEachSilentClusterAndForNoOther() throws Exception {
-        check(Files.readString(TOP.resolve("raftd/alerts.yml")), "outages.yml");
+        check(Files.readString(TOP.resolve("raftd/dist/alerts.yml")), "outages.yml");
     }
 
     @Test
     @Tag("soak-chart")
     void rulesOfTheChartFireForAClusterThatHasNeverRun() throws Exception {
-        String object = run("helm", "template", TOP.resolve("raftd/deploy/chart/raftd").toString(), "--namespace=db",
+        String object = run("helm", "template", TOP.resolve("raftd/dist/chart/raftd").toString(), "--namespace=db",
                 "--show-only=templates/monitoring.yaml",
                 "--set=fullnameOverride=store,monitoring.prometheusRule=true,monitoring.serviceMonitor=true");
         check(object.substring(object.indexOf("  groups:")), "chart-outages.yml");
@@ -37,7 +37,7 @@ class OutageAlertsTest {
 
     private void check(String rules, String cases) throws Exception {
         Files.writeString(dir.resolve("rules.yml"), rules);
-        Path test = Files.copy(TOP.resolve("raftctl/src/test/resources/alerts").resolve(cases), dir.resolve(cases));
+        Path test = Files.copy(TOP.resolve("raftd/e2e/src/test/resources/alerts").resolve(cases), dir.resolve(cases));
         assertThat(run("promtool", "test", "rules", test.toString())).contains("SUCCESS");
     }
 

@@ -18,7 +18,7 @@ class ReleasedRecordingsTest {
     @ParameterizedTest
     @ValueSource(strings = {"77fb2349", "cf918151", "0.6.0"})
     void everyEventReplaysWithoutADifference(String commit) throws IOException, RecordingException {
-        Path file = Path.of(System.getProperty("top.dir"), "common/src/test/resources/releases", commit, "m1.rec");
+        Path file = Path.of(System.getProperty("top.dir"), "common/raft/src/test/resources/releases", commit, "m1.rec");
         Recording recording = Recording.parse(Files.readAllBytes(file));
         Replay replay = new Replay(recording);
         long events = 0;

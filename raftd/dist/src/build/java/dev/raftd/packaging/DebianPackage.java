@@ -14,7 +14,7 @@ import org.vafer.jdeb.PackagingException;
 import org.vafer.jdeb.producers.DataProducerArchive;
 import org.vafer.jdeb.utils.MapVariableResolver;
 
-/// Writes the Debian package from the distribution and the files in `raftd/deploy/debian`.
+/// Writes the Debian package from the distribution and the files in `raftd/dist/debian`.
 final class DebianPackage {
     private static final String HOME = "usr/lib/raftd/";
     private static final String DOC = "usr/share/doc/raftd/";

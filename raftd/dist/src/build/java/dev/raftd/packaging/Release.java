@@ -28,7 +28,7 @@ record Release(Path top, Path dist, Path root, String version, Instant time) {
     }
 
     Path deploy(String name) {
-        return top.resolve("raftd/deploy").resolve(name);
+        return top.resolve("raftd/dist").resolve(name);
     }
 
     /// Where the build finds the file that has this absolute path on the Debian system.

@@ -50,7 +50,7 @@ final class AdvisedFlagsTest {
         others.removeIf(flag -> start.contains(flag) || etcd.contains(flag));
 
         Map<String, Path> named = new TreeMap<>();
-        for (String root : List.of("README.md", "SECURITY.md", "docs", "raftd/deploy", "common/src/main", "raftd/src/main",
+        for (String root : List.of("README.md", "SECURITY.md", "docs", "raftd/dist", "common/src/main", "raftd/src/main",
                 "raftctl/src/main")) {
             try (Stream<Path> files = Files.walk(TOP.resolve(root))) {
                 for (Path file : files.filter(f -> f.toString().matches(".*\\.(md|txt|java|ya?ml|json|service)")).toList()) {

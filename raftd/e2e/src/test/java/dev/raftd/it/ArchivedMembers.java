@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Starts members on the data that a release wrote. Clusters use the ports of their archive, because the peer URLs are part of the data.
 abstract class ArchivedMembers {
-    private static final Path ARCHIVES = Path.of(System.getProperty("top.dir"), "raftd/src/test/resources/releases");
+    private static final Path ARCHIVES = Path.of(System.getProperty("top.dir"), "raftd/server/src/test/resources/releases");
 
     final List<Member> members = new ArrayList<>();
     @TempDir

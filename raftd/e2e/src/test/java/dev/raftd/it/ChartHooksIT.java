@@ -229,7 +229,7 @@ final class ChartHooksIT {
 
     private BackgroundProcess helm(String arguments) throws IOException {
         return new BackgroundProcess(List.of("sh", "-c", "exec helm -n " + namespace + " " + arguments), dir,
-                Map.of("CHART", KubernetesTools.TOP.resolve("raftd/deploy/chart/raftd").toString(), "HOME", dir.toString(),
+                Map.of("CHART", KubernetesTools.TOP.resolve("raftd/dist/chart/raftd").toString(), "HOME", dir.toString(),
                         "KUBECONFIG", dir.resolve("kubeconfig").toString(), "HELM_DRIVER", driver));
     }
 

@@ -100,7 +100,7 @@ final class ChartIT {
         assertThat(objects.findValuesAsText("secretName")).contains("raftd-1-a-member", "raftd-1-a-client-root", "raftd-1-a-client-app");
         assertThat(objects.findValuesAsText("alert")).contains("RaftdNoLeader");
         assertThat(objects.findValuesAsText("raftd.json"))
-                .containsExactly(Files.readString(KubernetesTools.TOP.resolve("raftd/deploy/grafana-dashboard.json")));
+                .containsExactly(Files.readString(KubernetesTools.TOP.resolve("raftd/dist/grafana-dashboard.json")));
     }
 
     /// Argo CD does not tell an installation from an upgrade.
@@ -217,7 +217,7 @@ final class ChartIT {
     void noWriteFailsDuringRestartsALostVolumeAndResizing() throws Exception {
         upgradeFromTheEarlierChart();
         String service = shell("kubectl -n db get service raftd -o jsonpath={.spec.clusterIP}");
-        String script = node.copy(KubernetesTools.TOP.resolve("raftctl/src/test/resources/machine/write-without-retries"));
+        String script = node.copy(KubernetesTools.TOP.resolve("raftd/e2e/src/test/resources/machine/write-without-retries"));
         try (BackgroundProcess writer = new BackgroundProcess(node.command("bash", script, service))) {
             restartWhileAMemberIsDown();
             loseAVolume();

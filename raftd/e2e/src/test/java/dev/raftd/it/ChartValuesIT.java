@@ -241,7 +241,7 @@ final class ChartValuesIT {
 
     private static Dist.Result tryShell(String commands) throws IOException, InterruptedException {
         return Dist.run("",
-                List.of("env", "CHART=" + KubernetesTools.TOP.resolve("raftd/deploy/chart/raftd"), "bash", "-eo", "pipefail", "-c",
+                List.of("env", "CHART=" + KubernetesTools.TOP.resolve("raftd/dist/chart/raftd"), "bash", "-eo", "pipefail", "-c",
                         commands));
     }
 }

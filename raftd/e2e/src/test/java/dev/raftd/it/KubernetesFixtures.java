@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /// Creates and deletes the objects in `src/test/resources/kubernetes`. No controller runs, so this class does their part.
 final class KubernetesFixtures {
-    private static final Path DIRECTORY = KubernetesTools.TOP.resolve("raftctl/src/test/resources/kubernetes");
+    private static final Path DIRECTORY = KubernetesTools.TOP.resolve("raftd/e2e/src/test/resources/kubernetes");
     private static final String PREREQUISITES = DIRECTORY.resolve("prerequisites.yaml").toString();
     private static final String OBJECTS = DIRECTORY.resolve("objects").toString();
     private static final List<String> CUSTOM_RESOURCES = List.of("widgets.example.com", "gadgets.example.com", "gizmos.example.com");

@@ -81,7 +81,7 @@ final class PackagesIT {
         output("tar", "-xf", file("*.tgz").toString(), "-C", dir.toString());
 
         output("diff", "--ignore-matching-lines=^  architecture:", "-r", dir.resolve("raftd").toString(),
-                BuiltPackages.TOP.resolve("raftd/deploy/chart/raftd").toString());
+                BuiltPackages.TOP.resolve("raftd/dist/chart/raftd").toString());
         assertThat(Files.readString(dir.resolve("raftd/Chart.yaml")).replace("\"", "").lines())
                 .contains("version: " + BuiltPackages.version(), "appVersion: " + BuiltPackages.version());
     }

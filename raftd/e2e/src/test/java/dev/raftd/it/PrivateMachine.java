@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /// A Debian machine in namespaces and cgroups of its own, without a route out. `src/test/resources/machine/machine` does the work.
 class PrivateMachine implements AutoCloseable {
-    private static final String SCRIPT = BuiltPackages.TOP.resolve("raftctl/src/test/resources/machine/machine").toString();
+    private static final String SCRIPT = BuiltPackages.TOP.resolve("raftd/e2e/src/test/resources/machine/machine").toString();
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final Path dir;

@@ -18,7 +18,7 @@ final class Surface {
     private Surface() {}
 
     static List<String> section(String title) throws IOException {
-        Path file = Path.of(System.getProperty("top.dir"), "raftctl/src/test/resources/releases", COMMIT + "-surface.txt");
+        Path file = Path.of(System.getProperty("top.dir"), "raftd/e2e/src/test/resources/releases", COMMIT + "-surface.txt");
         List<String> lines = Files.readAllLines(file).stream().dropWhile(line -> !line.startsWith("# " + title)).skip(1)
                 .takeWhile(line -> !line.startsWith("#")).toList();
         assertThat(lines).as("section '%s' of %s", title, file).isNotEmpty();

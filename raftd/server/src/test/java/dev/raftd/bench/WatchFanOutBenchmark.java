@@ -1,7 +1,7 @@
 package dev.raftd.bench;
 
 import com.google.protobuf.ByteString;
-import dev.raftd.server.TestPorts;
+import dev.raftd.TestPorts;
 import dev.raftd.server.command.Main;
 import dev.raftd.server.etcd.EtcdApi;
 import io.grpc.CallOptions;

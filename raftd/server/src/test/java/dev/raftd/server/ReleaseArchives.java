@@ -8,7 +8,7 @@ import java.util.zip.ZipInputStream;
 
 /// Data directories and backups that earlier releases wrote. Each archive has a `README.txt`.
 public final class ReleaseArchives {
-    private static final Path ARCHIVES = Path.of(System.getProperty("top.dir"), "raftd/src/test/resources/releases");
+    private static final Path ARCHIVES = Path.of(System.getProperty("top.dir"), "raftd/server/src/test/resources/releases");
 
     private ReleaseArchives() {}
 

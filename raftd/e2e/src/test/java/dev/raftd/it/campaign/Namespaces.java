@@ -21,7 +21,7 @@ final class Namespaces implements Network {
     static final int PEER_PORT = 2380;
     static final int CLIENT_PORT = 2379;
     private static final int SUBNETS = 256;
-    private static final Path BAD_LINK_SOURCE = Path.of(System.getProperty("top.dir"), "raftctl/src/test/c/badlink.c");
+    private static final Path BAD_LINK_SOURCE = Path.of(System.getProperty("top.dir"), "raftd/e2e/src/test/c/badlink.c");
 
     enum Rule {
         DROP("drop"),

@@ -13,7 +13,7 @@ import java.util.Map;
 
 /// Controls the faults that a preloaded library (src/test/c/faults.c) injects into a process, through a small file that both processes map.
 final class Preload {
-    private static final Path SOURCE = Path.of(System.getProperty("top.dir"), "raftctl/src/test/c/faults.c");
+    private static final Path SOURCE = Path.of(System.getProperty("top.dir"), "raftd/e2e/src/test/c/faults.c");
     private static final int DISK_OFFSET = 0;
     private static final int ARGUMENT_OFFSET = 4;
     private static final int CLOCK_OFFSET_OFFSET = 8;

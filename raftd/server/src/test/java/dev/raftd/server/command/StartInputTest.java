@@ -3,7 +3,7 @@ package dev.raftd.server.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.raftpb.HardState;
-import dev.raftd.server.TestPorts;
+import dev.raftd.TestPorts;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.settings.StorageConfig;

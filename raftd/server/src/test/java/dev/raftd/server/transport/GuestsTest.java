@@ -3,7 +3,7 @@ package dev.raftd.server.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Evidence;
-import dev.raftd.server.TestPorts;
+import dev.raftd.TestPorts;
 import dev.raftd.server.incarnation.KnownPeers;
 import java.io.IOException;
 import java.util.HashMap;

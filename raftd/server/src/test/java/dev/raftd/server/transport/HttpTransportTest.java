@@ -10,7 +10,7 @@ import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.raftpb.Snapshot;
 import dev.raftd.raftpb.SnapshotMetadata;
-import dev.raftd.server.TestPorts;
+import dev.raftd.TestPorts;
 import dev.raftd.server.transport.TransportConfig.AdmissionLimits;
 import dev.raftd.server.transport.TransportConfig.QueueLimits;
 import dev.raftd.server.transport.TransportConfig.SnapshotLimits;

@@ -11,7 +11,7 @@ import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.raftpb.Snapshot;
 import dev.raftd.raftpb.SnapshotMetadata;
-import dev.raftd.server.TestPorts;
+import dev.raftd.TestPorts;
 import dev.raftd.server.replica.Transport.Snapshots;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import java.io.IOException;

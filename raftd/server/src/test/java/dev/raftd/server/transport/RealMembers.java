@@ -8,7 +8,7 @@ import dev.raftd.api.WriteResponse;
 import dev.raftd.raft.Logger;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
-import dev.raftd.server.TestPorts;
+import dev.raftd.TestPorts;
 import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.incarnation.IncarnationHistory;
 import dev.raftd.server.incarnation.KnownPeers;

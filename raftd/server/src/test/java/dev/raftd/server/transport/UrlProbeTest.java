@@ -2,7 +2,7 @@ package dev.raftd.server.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.server.TestPorts;
+import dev.raftd.TestPorts;
 import dev.raftd.server.membership.PeerProbe.ProbeResult;
 import java.io.IOException;
 import java.net.InetAddress;

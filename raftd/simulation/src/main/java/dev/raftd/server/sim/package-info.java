@@ -29,7 +29,7 @@
 ///
 /// ## Decisions
 ///
-/// - *Mutants test the simulation.* `raftd/src/test/resources/sim/mutants.txt` lists small changes to the sources, each a mistake that a
+/// - *Mutants test the simulation.* `raftd/simulation/src/test/resources/sim/mutants.txt` lists small changes to the sources, each a mistake that a
 ///   Raft implementation could contain. `MutantTest` compiles them in memory and expects a violation. If two checks protect against the
 ///   same mistake, the mutant removes both. `-Dmutants.search=all` writes the seeds and the rules that found each mutant to
 ///   `mutants-found.txt`.

@@ -2,7 +2,7 @@ package dev.raftd.server.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.server.TestPorts;
+import dev.raftd.TestPorts;
 import dev.raftd.server.sim.BackupSimulation;
 import dev.raftd.server.sim.FollowSimulation;
 import dev.raftd.server.sim.RepairSimulation;
@@ -50,7 +50,7 @@ final class AssertionsTest {
 
     @TestFactory
     Stream<DynamicTest> anAssertionFindsEachBug() throws IOException {
-        return Mutant.parse(Files.readAllLines(TOP.resolve("raftd/src/test/resources/sim/assertions.txt"))).stream()
+        return Mutant.parse(Files.readAllLines(TOP.resolve("raftd/simulation/src/test/resources/sim/assertions.txt"))).stream()
                 .map(mutant -> DynamicTest.dynamicTest(mutant.name(), () -> find(mutant)));
     }
 

@@ -60,7 +60,7 @@ record Mutant(String name, String why, String focus, List<Edit> edits) {
                         .matches("dev.raftd.server.(replica|archive|follow|lease|watch|membership|kv.FollowTable).*")""";
         TreeMap<String, String> sources = sources(top);
         sources.put("dev.raftd.Invariant",
-                Files.readString(top.resolve("common/src/main/java/dev/raftd/Invariant.java")).replace("!holds", "!holds && !" + isMuted));
+                Files.readString(top.resolve("common/raft/src/main/java/dev/raftd/Invariant.java")).replace("!holds", "!holds && !" + isMuted));
         return sources;
     }
 

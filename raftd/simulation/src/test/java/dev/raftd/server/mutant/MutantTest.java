@@ -37,7 +37,7 @@ class MutantTest {
     private static final int FURTHER_SEEDS = 4;
     private static final int STEPS_SMALL = 5_000;
     private static final Path TOP = Path.of(System.getProperty("top.dir"));
-    private static final Path TABLES = TOP.resolve("raftd/src/test/resources/sim");
+    private static final Path TABLES = TOP.resolve("raftd/simulation/src/test/resources/sim");
     private static final String SEARCH = System.getProperty("mutants.search", "");
 
     private static List<Mutant> mutants() throws IOException {

@@ -27,7 +27,7 @@ class OldBugsTest {
 
     @TestFactory
     Stream<DynamicTest> theTestOfABugFailsWithoutItsFix() throws IOException {
-        List<Mutant> bugs = Mutant.parse(Files.readAllLines(TOP.resolve("raftd/src/test/resources/sim/old-bugs.txt")));
+        List<Mutant> bugs = Mutant.parse(Files.readAllLines(TOP.resolve("raftd/simulation/src/test/resources/sim/old-bugs.txt")));
         return bugs.stream().map(bug -> DynamicTest.dynamicTest(bug.name(), () -> {
             assertThat(failure(bug.name(), new TreeMap<>())).as("with the fix").isNull();
             assertThat(failure(bug.name(), bug.sources(TOP))).as("without the fix: " + bug.why()).isNotNull()

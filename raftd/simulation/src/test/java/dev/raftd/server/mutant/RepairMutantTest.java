@@ -202,7 +202,7 @@ class RepairMutantTest {
     }
 
     private static Stream<DynamicTest> tests(String file, LongFunction<String> runner, Map<String, Expected> expected) throws IOException {
-        return Mutant.parse(Files.readAllLines(TOP.resolve("raftd/src/test/resources/sim/" + file))).stream()
+        return Mutant.parse(Files.readAllLines(TOP.resolve("raftd/simulation/src/test/resources/sim/" + file))).stream()
                 .map(mutant -> DynamicTest.dynamicTest(mutant.name(), () -> find(mutant, runner, expected.get(mutant.name()))));
     }
 
