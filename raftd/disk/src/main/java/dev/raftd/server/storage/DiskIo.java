@@ -7,6 +7,7 @@ import java.util.List;
 /// File helpers. Reads and writes loop until the whole buffer is transferred.
 final class DiskIo {
     /// Linux caches a file in pages as large as the writes that filled it. Small writes to a 1 MiB page then take 50% more CPU time.
+    static final String TEMPORARY_SUFFIX = ".tmp";
     private static final int ZERO_CHUNK_BYTES = 16 << 10;
     /// Large files are synced in pieces of this size, because syncing 100 MiB at once stalls the log for about 300 ms.
     static final int SYNC_BYTES = 2 << 20;
@@ -25,16 +26,6 @@ final class DiskIo {
     static void writeZeros(DiskFile file, long from, long to) throws IOException {
         for (long at = from; at < to;) {
             at = write(file, ZEROS.duplicate().limit((int) Math.min(ZERO_CHUNK_BYTES, to - at)), at);
-        }
-    }
-
-    /// Fills a new file with zeros, syncing in pieces to avoid stalling the log.
-    static void preallocate(DiskFile file, long sizeBytes, Pacer pacer) throws IOException {
-        for (long at = 0; at < sizeBytes; pacer.pause()) {
-            long end = Math.min(at + pacer.stepBytes(), sizeBytes);
-            writeZeros(file, at, end);
-            file.sync();
-            at = end;
         }
     }
 
@@ -61,7 +52,7 @@ final class DiskIo {
 
     /// Copies a file durably. It gets its name in the other directory only when it is complete.
     static void copy(Disk from, String name, Disk to) throws IOException {
-        String temporary = name + SegmentFormat.TEMPORARY_SUFFIX;
+        String temporary = name + TEMPORARY_SUFFIX;
         try (DiskFile in = from.open(name, Disk.OpenMode.READ); DiskFile out = to.open(temporary, Disk.OpenMode.CREATE)) {
             ByteBuffer buffer = ByteBuffer.allocate(ZERO_CHUNK_BYTES);
             for (long at = 0; read(in, buffer.clear(), at) > 0;) {

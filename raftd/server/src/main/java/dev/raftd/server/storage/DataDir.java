@@ -273,7 +273,7 @@ public final class DataDir implements AutoCloseable {
     private void writeIdentity(int version) throws IOException {
         String text = "raftd data directory, format " + version + "\nnode " + Long.toUnsignedString(identity.memberId()) + "\ncluster "
                 + Identity.hex(identity.clusterId()) + "\n";
-        String temporary = IDENTITY + SegmentFormat.TEMPORARY_SUFFIX;
+        String temporary = IDENTITY + DiskIo.TEMPORARY_SUFFIX;
         try (DiskFile file = root.open(temporary, Disk.OpenMode.CREATE)) {
             byte[] bytes = (text + "checksum " + checksum(text) + "\n").getBytes(StandardCharsets.ISO_8859_1);
             DiskIo.write(file, ByteBuffer.wrap(bytes), 0);
@@ -403,7 +403,7 @@ public final class DataDir implements AutoCloseable {
     public void writeNote(String name, String text) {
 
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        String temporary = name + SegmentFormat.TEMPORARY_SUFFIX;
+        String temporary = name + DiskIo.TEMPORARY_SUFFIX;
         try {
             try (DiskFile file = root.open(temporary, Disk.OpenMode.CREATE)) {
                 DiskIo.write(file, ByteBuffer.wrap(bytes, 0, Math.min(bytes.length, NOTE_BYTES_MAX)), 0);

@@ -193,7 +193,7 @@ public final class DataDirRewrite implements AutoCloseable {
 
     /// Files that only reserve space are deleted, which makes room for the new data.
     private static void keep(Disk from, String name, Disk to) throws IOException {
-        if (name.equals(RESERVE) || name.endsWith(SegmentFormat.SPARE_SUFFIX) || name.endsWith(SegmentFormat.TEMPORARY_SUFFIX)) {
+        if (name.equals(RESERVE) || name.endsWith(SegmentFormat.SPARE_SUFFIX) || name.endsWith(DiskIo.TEMPORARY_SUFFIX)) {
             from.delete(name);
         } else {
             from.move(name, to);
@@ -237,7 +237,7 @@ public final class DataDirRewrite implements AutoCloseable {
     }
 
     static void write(Disk root, String name, String text) throws IOException {
-        String temporary = name + SegmentFormat.TEMPORARY_SUFFIX;
+        String temporary = name + DiskIo.TEMPORARY_SUFFIX;
         try (DiskFile file = root.open(temporary, Disk.OpenMode.CREATE)) {
             DiskIo.write(file, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
             file.sync();

@@ -1,5 +1,6 @@
 package dev.raftd.server.storage;
 
+import java.io.IOException;
 import java.util.function.BooleanSupplier;
 
 /// Splits the disk work for one snapshot or spare segment into small steps with pauses between them, so that the log's syncs do not wait
@@ -40,6 +41,16 @@ public final class Pacer {
 
     private static long stepBytesOf(long fileBytes) {
         return Math.clamp(fileBytes / STEPS, SnapshotFormat.CHUNK_BYTES, DiskIo.SYNC_BYTES);
+    }
+
+    /// Fills a new file with zeros, syncing in pieces to avoid stalling the log.
+    void preallocate(DiskFile file, long sizeBytes) throws IOException {
+        for (long at = 0; at < sizeBytes; pause()) {
+            long end = Math.min(at + stepBytes(), sizeBytes);
+            DiskIo.writeZeros(file, at, end);
+            file.sync();
+            at = end;
+        }
     }
 
     /// A pacer that never pauses.

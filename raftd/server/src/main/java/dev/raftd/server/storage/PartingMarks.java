@@ -140,7 +140,7 @@ public final class PartingMarks {
         if (text.equals(stored)) {
             return;
         }
-        String temporary = FILE + SegmentFormat.TEMPORARY_SUFFIX;
+        String temporary = FILE + DiskIo.TEMPORARY_SUFFIX;
         try {
             try (DiskFile file = wal.open(temporary, Disk.OpenMode.CREATE)) {
                 DiskIo.write(file, ByteBuffer.wrap((text + "\n").getBytes(StandardCharsets.US_ASCII)), 0);

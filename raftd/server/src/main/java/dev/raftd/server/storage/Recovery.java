@@ -193,7 +193,7 @@ public final class Recovery {
             boolean isSpare = file.name().endsWith(SegmentFormat.SPARE_SUFFIX);
             if (isSpare && file.sizeBytes() == config.segmentBytes() && files.spareCount() < config.sparesMax()) {
                 files.adoptSpare(file.name());
-            } else if (isSpare || file.name().endsWith(SegmentFormat.TEMPORARY_SUFFIX)) {
+            } else if (isSpare || file.name().endsWith(DiskIo.TEMPORARY_SUFFIX)) {
                 wal.delete(file.name());
             }
         }

@@ -139,7 +139,7 @@ final class SegmentFiles {
         if (spare == null && !purpose.mayUseReserve()) {
             requireRoom(header.sizeBytes());
         }
-        String temporary = spare != null ? spare : SegmentFormat.digits(header.sequence()) + SegmentFormat.TEMPORARY_SUFFIX;
+        String temporary = spare != null ? spare : SegmentFormat.digits(header.sequence()) + DiskIo.TEMPORARY_SUFFIX;
         DiskFile file = disk.open(temporary, spare != null ? Disk.OpenMode.WRITE : Disk.OpenMode.CREATE);
         try {
             if (spare == null) {
@@ -227,11 +227,11 @@ final class SegmentFiles {
         synchronized (spares) {
             baseName = NEW_PREFIX + nextSpareNumber++;
         }
-        String temporary = baseName + SegmentFormat.TEMPORARY_SUFFIX;
+        String temporary = baseName + DiskIo.TEMPORARY_SUFFIX;
         String name = baseName + SegmentFormat.SPARE_SUFFIX;
         DiskFile file = disk.open(temporary, Disk.OpenMode.CREATE);
         try {
-            DiskIo.preallocate(file, config.segmentBytes(), pacer);
+            pacer.preallocate(file, config.segmentBytes());
             disk.rename(temporary, name);
         } catch (IOException e) {
             abandon(file, temporary);

@@ -20,7 +20,6 @@ final class SegmentFormat {
 
     static final String SEGMENT_SUFFIX = ".wal";
     static final String SPARE_SUFFIX = ".spare";
-    static final String TEMPORARY_SUFFIX = ".tmp";
     static final String TORN_SUFFIX = ".torn";
     private static final int NAME_DIGITS = 16;
 

@@ -75,7 +75,7 @@ public final class SmallFile implements AutoCloseable {
             if (!DiskException.isNoSpace(e)) {
                 throw e;
             }
-            DiskIo.discard(disk, name + SegmentFormat.TEMPORARY_SUFFIX);
+            DiskIo.discard(disk, name + DiskIo.TEMPORARY_SUFFIX);
             return false;
         }
     }
@@ -91,7 +91,7 @@ public final class SmallFile implements AutoCloseable {
     }
 
     private static void create(Disk disk, String name, long clusterId, int slotBytes, NumberedContent content) throws IOException {
-        String temporary = name + SegmentFormat.TEMPORARY_SUFFIX;
+        String temporary = name + DiskIo.TEMPORARY_SUFFIX;
         try (DiskFile file = disk.open(temporary, Disk.OpenMode.CREATE)) {
             ByteBuffer slots = ByteBuffer.allocate(2 * slotBytes);
             int slot = (int) (content.sequence & 1);

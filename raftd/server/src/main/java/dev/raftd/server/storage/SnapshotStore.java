@@ -61,7 +61,7 @@ public final class SnapshotStore {
         disk.sync();
         SnapshotStore store = new SnapshotStore(disk, clusterId, reserve);
         for (Disk.FileSize file : disk.list()) {
-            if (file.name().endsWith(SegmentFormat.TEMPORARY_SUFFIX)) {
+            if (file.name().endsWith(DiskIo.TEMPORARY_SUFFIX)) {
                 disk.delete(file.name());
             } else if (file.name().endsWith(SnapshotFormat.SUFFIX)) {
                 store.adopt(file);
@@ -146,7 +146,7 @@ public final class SnapshotStore {
     }
 
     private synchronized UnfinishedSnapshot createUnfinished(Pacer pacer, boolean isIndex) {
-        String name = nextTemporaryId++ + SegmentFormat.TEMPORARY_SUFFIX;
+        String name = nextTemporaryId++ + DiskIo.TEMPORARY_SUFFIX;
         try {
             return new UnfinishedSnapshot(name, create(name, isIndex), pacer, isIndex);
         } catch (IOException e) {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class SpaceReserve {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceReserve.class);
     private static final String NAME = "reserve";
-    private static final String TEMPORARY_NAME = NAME + SegmentFormat.TEMPORARY_SUFFIX;
+    private static final String TEMPORARY_NAME = NAME + DiskIo.TEMPORARY_SUFFIX;
     /// Not below the unit in which btrfs and ZFS usually compress, so repeating these bytes saves them nothing.
     private static final int PATTERN_BYTES = 1 << 20;
     private static final int PAGE_BYTES = 4 << 10;

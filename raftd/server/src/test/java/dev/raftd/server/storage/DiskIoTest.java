@@ -49,14 +49,14 @@ class DiskIoTest {
     @Test
     void aLargeFileIsSyncedInPieces() throws IOException {
         CountingFile file = new CountingFile();
-        DiskIo.preallocate(file, 5 << 20, Pacer.none());
+        Pacer.none().preallocate(file, 5 << 20);
         assertThat(file.syncedSizes).containsExactly(2L << 20, 4L << 20, 5L << 20);
     }
 
     @Test
     void aFileForACatchUpIsSyncedInLargerPieces() throws IOException {
         CountingFile file = new CountingFile();
-        DiskIo.preallocate(file, 17 << 20, Pacer.forCatchUp());
+        Pacer.forCatchUp().preallocate(file, 17 << 20);
         assertThat(file.syncedSizes).containsExactly(8L << 20, 16L << 20, 17L << 20);
     }
 }
