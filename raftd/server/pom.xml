@@ -58,11 +58,11 @@
           <execution>
             <id>default-jar</id>
             <configuration>
-              <excludes><exclude>dev/raftd/server/sim/**</exclude><exclude>dev/raftd/server/check/**</exclude></excludes>
+              <excludes><exclude>dev/raftd/simulation/**</exclude><exclude>dev/raftd/simulation/check/**</exclude></excludes>
               <archive>
                 <manifest>
                   <addClasspath>true</addClasspath>
-                  <mainClass>dev.raftd.server.command.Main</mainClass>
+                  <mainClass>dev.raftd.server.start.command.Main</mainClass>
                   <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
                 </manifest>
                 <manifestEntries><Class-Path>raftd-sim.jar</Class-Path></manifestEntries>
@@ -74,7 +74,7 @@
             <id>simulation</id><goals><goal>jar</goal></goals>
             <configuration>
               <classifier>sim</classifier>
-              <includes><include>dev/raftd/server/sim/**</include><include>dev/raftd/server/check/**</include></includes>
+              <includes><include>dev/raftd/simulation/**</include><include>dev/raftd/simulation/check/**</include></includes>
             </configuration>
           </execution>
         </executions>

@@ -159,7 +159,7 @@ final class Training implements AutoCloseable {
         String tls = "-Djavax.net.ssl.keyStore=ca.p12 -Djavax.net.ssl.keyStorePassword=" + PASSWORD
                 + " -Djavax.net.ssl.trustStore=ca.p12 -Djavax.net.ssl.trustStorePassword=" + PASSWORD;
         String clients = (" " + url).repeat(TYPICAL_CLIENTS) + (" " + otherUrl).repeat(TYPICAL_CLIENTS_ELSEWHERE);
-        return runtimeTool("java", "-XX:TieredStopAtLevel=1 " + tls + " dev.raftd.server.TypicalCalls " + TYPICAL_SECONDS + clients);
+        return runtimeTool("java", "-XX:TieredStopAtLevel=1 " + tls + " dev.raftd.server.start.TypicalCalls " + TYPICAL_SECONDS + clients);
     }
 
     private Run runtimeTool(String name, String arguments) throws IOException {

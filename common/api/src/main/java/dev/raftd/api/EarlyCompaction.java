@@ -1,7 +1,5 @@
 package dev.raftd.api;
 
-import dev.raftd.ByteSizes;
-
 /// A compaction with which a leader discarded revisions before their retention had ended.
 ///
 /// @param revision          the oldest revision that is left

@@ -3,7 +3,7 @@
 ///     file ──> BackupReader ── content, piece by piece ──> StoreTally: revision, keys
 ///                   └── header: cluster, index, term, configuration
 ///
-/// `dev.raftd.server.storage` defines and writes the format. This independent reader is for programs that have a file but no data
+/// `dev.raftd.server.store.log` defines and writes the format. This independent reader is for programs that have a file but no data
 /// directory: `raftctl snapshot`, `raftd restore` and `raftd recover`.
 ///
 /// 1. Content is returned only after its chunk's checksum is verified; the end is reported only if the whole file is valid.

@@ -1,6 +1,6 @@
 package dev.raftd.why;
 
-import dev.raftd.ByteSizes;
+import dev.raftd.api.ByteSizes;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ClientId;
 import dev.raftd.api.ClientsMerge;

@@ -1,7 +1,7 @@
 package dev.raftd.why;
 
-import dev.raftd.ByteSizes;
 import dev.raftd.MemberIds;
+import dev.raftd.api.ByteSizes;
 import dev.raftd.api.ClientRoom;
 import dev.raftd.api.EarlyCompaction;
 import dev.raftd.api.Workload;

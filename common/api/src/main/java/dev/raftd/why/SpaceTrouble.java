@@ -1,7 +1,7 @@
 package dev.raftd.why;
 
-import dev.raftd.ByteSizes;
 import dev.raftd.api.Alarm;
+import dev.raftd.api.ByteSizes;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.Capacity;
 import dev.raftd.api.Capacity.LimitUse;

@@ -1,6 +1,6 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.ByteSizes;
+import dev.raftd.api.ByteSizes;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.Limit;
 import dev.raftd.ctl.client.LimitClient;

@@ -1,6 +1,6 @@
 package dev.raftd.ctl.view;
 
-import dev.raftd.ByteSizes;
+import dev.raftd.api.ByteSizes;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.Limit;
 import dev.raftd.api.LimitsResponse;

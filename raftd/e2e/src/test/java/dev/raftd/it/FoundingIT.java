@@ -3,7 +3,7 @@ package dev.raftd.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Paths;
-import dev.raftd.server.process.ExitStatus;
+import dev.raftd.server.base.exit.ExitStatus;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.Paths;
 import dev.raftd.raftpb.HardState;
-import dev.raftd.server.storage.DataDir;
-import dev.raftd.server.storage.Identity;
-import dev.raftd.server.storage.LogConfig;
-import dev.raftd.server.storage.RealDisk;
-import dev.raftd.server.storage.Recovery;
-import dev.raftd.server.storage.SegmentedLog;
+import dev.raftd.server.base.disk.RealDisk;
+import dev.raftd.server.store.log.CrashRecovery;
+import dev.raftd.server.store.log.DataDir;
+import dev.raftd.server.store.log.Identity;
+import dev.raftd.server.store.log.LogConfig;
+import dev.raftd.server.store.log.SegmentedLog;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,7 +59,7 @@ final class JoinIT {
 
     private static void storeOnlyATerm(Path dataDir, String clusterId) {
         DataDir opened = DataDir.open(RealDisk.open(dataDir), new Identity(2, Long.parseUnsignedLong(clusterId, 16)));
-        try (SegmentedLog log = Recovery.open(opened, LogConfig.DEFAULT).log()) {
+        try (SegmentedLog log = CrashRecovery.open(opened, LogConfig.DEFAULT).log()) {
             log.append(new HardState(1, 0, 0), List.of());
             log.sync();
         }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.Paths;
-import dev.raftd.server.process.ExitStatus;
+import dev.raftd.server.base.exit.ExitStatus;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;

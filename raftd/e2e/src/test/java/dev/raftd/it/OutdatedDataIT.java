@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Paths;
 import dev.raftd.api.RangeResponse;
-import dev.raftd.server.process.ExitStatus;
+import dev.raftd.server.base.exit.ExitStatus;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.ctl.command.CommandTree;
 import dev.raftd.ctl.command.Session;
 import dev.raftd.ctl.output.LineOutput;
-import dev.raftd.server.command.Main;
+import dev.raftd.server.start.command.Main;
 import dev.raftd.why.CauseCode;
 import dev.raftd.why.CausePages;
 import java.io.IOException;

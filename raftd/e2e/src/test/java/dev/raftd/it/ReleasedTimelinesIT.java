@@ -1,11 +1,11 @@
 package dev.raftd.it;
 
-import dev.raftd.server.kv.FormatLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.raftd.api.FollowStatus;
+import dev.raftd.server.store.kv.FormatLevel;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,5 +1,7 @@
 package dev.raftd.it;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.Bytes;
@@ -8,18 +10,16 @@ import dev.raftd.api.Paths;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.HardState;
-import dev.raftd.server.kv.CommandCodec.DecodedEntry;
-import dev.raftd.server.kv.CommandCodec;
-import dev.raftd.server.kv.KeyWrite;
-import dev.raftd.server.kv.Proposal;
-import dev.raftd.server.storage.DataDir;
-import dev.raftd.server.storage.Disk;
-import dev.raftd.server.storage.LogConfig;
-import dev.raftd.server.storage.RealDisk;
-import dev.raftd.server.storage.Recovery;
-import dev.raftd.server.storage.SegmentedLog;
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.raftd.server.base.disk.Disk;
+import dev.raftd.server.base.disk.RealDisk;
+import dev.raftd.server.store.kv.CommandCodec;
+import dev.raftd.server.store.kv.CommandCodec.DecodedEntry;
+import dev.raftd.server.store.kv.KeyWrite;
+import dev.raftd.server.store.kv.Proposal;
+import dev.raftd.server.store.log.CrashRecovery;
+import dev.raftd.server.store.log.DataDir;
+import dev.raftd.server.store.log.LogConfig;
+import dev.raftd.server.store.log.SegmentedLog;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -195,7 +195,7 @@ final class StateDiffersIT {
     private static void change(Path dataDir, long index) throws Exception {
         Disk disk = RealDisk.open(dataDir);
         DataDir opened = DataDir.open(disk, DataDir.identityOf(disk));
-        try (SegmentedLog log = Recovery.open(opened, LogConfig.DEFAULT).log()) {
+        try (SegmentedLog log = CrashRecovery.open(opened, LogConfig.DEFAULT).log()) {
             List<Entry> entries = new ArrayList<>(log.entries(index, log.lastIndex() + 1, Long.MAX_VALUE));
             Entry entry = entries.getFirst();
             Proposal proposal = ((DecodedEntry.DecodedCommand) CommandCodec.decode(entry.data())).proposal();

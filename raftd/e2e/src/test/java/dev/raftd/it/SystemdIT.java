@@ -2,7 +2,7 @@ package dev.raftd.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.server.process.ExitStatus;
+import dev.raftd.server.base.exit.ExitStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.raftd.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.raftd.server.kv.FormatLevel;
+import dev.raftd.server.store.kv.FormatLevel;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

@@ -3,12 +3,12 @@ package dev.raftd.bench;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
 import dev.raftd.raftpb.HardState;
-import dev.raftd.server.storage.DataDir;
-import dev.raftd.server.storage.Identity;
-import dev.raftd.server.storage.LogConfig;
-import dev.raftd.server.storage.RealDisk;
-import dev.raftd.server.storage.Recovery;
-import dev.raftd.server.storage.SegmentedLog;
+import dev.raftd.server.base.disk.RealDisk;
+import dev.raftd.server.store.log.CrashRecovery;
+import dev.raftd.server.store.log.DataDir;
+import dev.raftd.server.store.log.Identity;
+import dev.raftd.server.store.log.LogConfig;
+import dev.raftd.server.store.log.SegmentedLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ public class LogBenchmark {
         Path target = Files.createDirectories(Path.of("target"));
         path = Files.createTempDirectory(target, "log-benchmark");
         dir = DataDir.open(RealDisk.open(path), new Identity(1, 1));
-        log = Recovery.open(dir, LogConfig.DEFAULT).log();
+        log = CrashRecovery.open(dir, LogConfig.DEFAULT).log();
     }
 
     @Benchmark

@@ -2,8 +2,8 @@ package dev.raftd.bench;
 
 import com.google.protobuf.ByteString;
 import dev.raftd.TestPorts;
-import dev.raftd.server.command.Main;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
+import dev.raftd.server.start.command.Main;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;

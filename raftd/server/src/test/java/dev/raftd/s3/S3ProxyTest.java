@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.raftd.server.archive.ArchiveTarget;
-import dev.raftd.server.settings.ArchiveAccess;
+import dev.raftd.server.lifecycle.archive.ArchiveTarget;
+import dev.raftd.server.start.settings.ArchiveAccess;
 import dev.raftd.tls.CertificateRequest;
 import dev.raftd.tls.ChainCheck;
 import dev.raftd.tls.Credentials;

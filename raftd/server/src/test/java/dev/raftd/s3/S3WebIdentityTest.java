@@ -3,12 +3,12 @@ package dev.raftd.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.raftd.server.archive.ArchiveTarget;
-import dev.raftd.server.archive.S3Credentials;
-import dev.raftd.server.archive.S3PodIdentity;
-import dev.raftd.server.archive.S3Target;
-import dev.raftd.server.archive.S3WebIdentity;
-import dev.raftd.server.settings.ArchiveAccess;
+import dev.raftd.server.lifecycle.archive.ArchiveTarget;
+import dev.raftd.server.lifecycle.archive.S3Credentials;
+import dev.raftd.server.lifecycle.archive.S3PodIdentity;
+import dev.raftd.server.lifecycle.archive.S3Target;
+import dev.raftd.server.lifecycle.archive.S3WebIdentity;
+import dev.raftd.server.start.settings.ArchiveAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

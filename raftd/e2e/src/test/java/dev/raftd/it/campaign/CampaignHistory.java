@@ -1,9 +1,9 @@
 package dev.raftd.it.campaign;
 
-import dev.raftd.server.check.History;
-import dev.raftd.server.check.HistoryRecorder;
-import dev.raftd.server.check.OperationOutcome;
-import dev.raftd.server.check.OperationRequest;
+import dev.raftd.simulation.check.History;
+import dev.raftd.simulation.check.HistoryRecorder;
+import dev.raftd.simulation.check.OperationOutcome;
+import dev.raftd.simulation.check.OperationRequest;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 

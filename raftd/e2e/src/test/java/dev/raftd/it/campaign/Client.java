@@ -1,5 +1,7 @@
 package dev.raftd.it.campaign;
 
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.raftd.api.ApiJson;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
@@ -9,11 +11,9 @@ import dev.raftd.api.Problem;
 import dev.raftd.api.PutRequest;
 import dev.raftd.api.RangeResponse;
 import dev.raftd.api.WriteResponse;
-import dev.raftd.server.check.OperationOutcome;
-import dev.raftd.server.check.OperationRequest;
-import dev.raftd.server.kv.KeyWrite;
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.raftd.server.store.kv.KeyWrite;
+import dev.raftd.simulation.check.OperationOutcome;
+import dev.raftd.simulation.check.OperationRequest;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;

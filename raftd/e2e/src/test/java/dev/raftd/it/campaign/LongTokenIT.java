@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.raftd.it.Dist;
 import dev.raftd.it.Member;
 import dev.raftd.it.grpc.EtcdClient;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.URI;

@@ -1,15 +1,15 @@
 package dev.raftd.it.campaign;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.raftd.api.Bytes;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.Paths;
 import dev.raftd.api.StatusResponse;
-import dev.raftd.server.check.History;
-import dev.raftd.server.check.OperationOutcome;
-import dev.raftd.server.check.OperationRequest;
-import dev.raftd.server.kv.KeyWrite;
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.raftd.server.store.kv.KeyWrite;
+import dev.raftd.simulation.check.History;
+import dev.raftd.simulation.check.OperationOutcome;
+import dev.raftd.simulation.check.OperationRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package dev.raftd.it.campaign;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
-import dev.raftd.server.check.OperationOutcome;
-import dev.raftd.server.check.OperationRequest;
-import dev.raftd.server.kv.KeyWrite;
+import dev.raftd.server.store.kv.KeyWrite;
+import dev.raftd.simulation.check.OperationOutcome;
+import dev.raftd.simulation.check.OperationRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

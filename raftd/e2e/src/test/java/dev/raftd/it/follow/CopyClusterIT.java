@@ -10,7 +10,7 @@ import dev.raftd.it.grpc.EtcdClient.Answer;
 import dev.raftd.it.grpc.Method;
 import dev.raftd.it.grpc.Step;
 import dev.raftd.it.grpc.StepGenerator;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;

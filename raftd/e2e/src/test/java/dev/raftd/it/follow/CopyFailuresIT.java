@@ -12,7 +12,7 @@ import dev.raftd.it.Dist;
 import dev.raftd.it.grpc.EtcdClient.Answer;
 import dev.raftd.it.grpc.Method;
 import dev.raftd.it.grpc.TcpProxy;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

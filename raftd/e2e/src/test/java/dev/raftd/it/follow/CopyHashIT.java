@@ -3,7 +3,7 @@ package dev.raftd.it.follow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.FollowStatus;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -14,7 +14,7 @@ import dev.raftd.api.Paths;
 import dev.raftd.it.Dist;
 import dev.raftd.it.Member;
 import dev.raftd.it.grpc.Method;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

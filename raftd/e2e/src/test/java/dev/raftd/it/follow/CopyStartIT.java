@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import dev.raftd.it.Dist;
 import dev.raftd.it.grpc.Method;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;

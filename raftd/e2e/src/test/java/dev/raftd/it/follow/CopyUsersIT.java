@@ -9,7 +9,7 @@ import com.google.protobuf.Message;
 import dev.raftd.api.Paths;
 import dev.raftd.it.grpc.EtcdClient.Answer;
 import dev.raftd.it.grpc.Method;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

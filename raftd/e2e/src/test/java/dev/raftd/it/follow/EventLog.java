@@ -3,7 +3,7 @@ package dev.raftd.it.follow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.it.grpc.EtcdClient;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;

@@ -16,7 +16,7 @@ import dev.raftd.it.Member;
 import dev.raftd.it.grpc.Comparison;
 import dev.raftd.it.grpc.Method;
 import dev.raftd.it.grpc.StepGenerator;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

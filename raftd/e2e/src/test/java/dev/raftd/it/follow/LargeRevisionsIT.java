@@ -3,12 +3,12 @@ package dev.raftd.it.follow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.it.grpc.Method;
-import dev.raftd.server.etcd.EtcdApi;
-import dev.raftd.server.follow.SourceMember;
-import dev.raftd.server.source.SourceAccess;
-import dev.raftd.server.source.SourceDialer;
-import dev.raftd.server.storage.RealDisk;
-import dev.raftd.server.tls.PortTls;
+import dev.raftd.server.base.disk.RealDisk;
+import dev.raftd.server.lifecycle.follow.SourceMember;
+import dev.raftd.server.network.tls.PortTls;
+import dev.raftd.server.protocol.etcd.EtcdApi;
+import dev.raftd.server.protocol.source.SourceAccess;
+import dev.raftd.server.protocol.source.SourceDialer;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;

@@ -7,7 +7,7 @@ import dev.raftd.it.Dist;
 import dev.raftd.it.Member;
 import dev.raftd.it.PatroniNode;
 import dev.raftd.it.RealCluster;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

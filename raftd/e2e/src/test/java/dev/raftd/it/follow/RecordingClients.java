@@ -1,6 +1,6 @@
 package dev.raftd.it.follow;
 
-import static dev.raftd.server.check.OperationOutcome.NO_INDEX;
+import static dev.raftd.simulation.check.OperationOutcome.NO_INDEX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -8,12 +8,12 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
 import dev.raftd.it.grpc.EtcdClient.Answer;
 import dev.raftd.it.grpc.Method;
-import dev.raftd.server.check.History;
-import dev.raftd.server.check.HistoryRecorder;
-import dev.raftd.server.check.OperationOutcome;
-import dev.raftd.server.check.OperationRequest;
-import dev.raftd.server.etcd.EtcdApi;
-import dev.raftd.server.kv.KeyWrite;
+import dev.raftd.server.protocol.etcd.EtcdApi;
+import dev.raftd.server.store.kv.KeyWrite;
+import dev.raftd.simulation.check.History;
+import dev.raftd.simulation.check.HistoryRecorder;
+import dev.raftd.simulation.check.OperationOutcome;
+import dev.raftd.simulation.check.OperationRequest;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

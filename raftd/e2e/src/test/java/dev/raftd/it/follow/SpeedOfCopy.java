@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.it.RealCluster;
 import dev.raftd.it.grpc.EtcdClient.Answer;
 import dev.raftd.it.grpc.Method;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;

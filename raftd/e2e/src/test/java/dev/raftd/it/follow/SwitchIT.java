@@ -5,13 +5,13 @@ import static dev.raftd.it.follow.StoreProcess.SKIP_CLIENTS;
 import static dev.raftd.it.follow.StoreProcess.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.api.FollowStatus.SwitchStatus;
 import dev.raftd.api.FollowStatus;
+import dev.raftd.api.FollowStatus.SwitchStatus;
 import dev.raftd.api.Paths;
 import dev.raftd.api.RevisionResponse;
 import dev.raftd.it.Dist;
 import dev.raftd.it.grpc.Method;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.FollowStatus.SwitchStatus;
 import dev.raftd.api.Paths;
-import dev.raftd.server.check.CheckResult;
-import dev.raftd.server.check.History;
-import dev.raftd.server.check.Linearizability;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
+import dev.raftd.simulation.check.CheckResult;
+import dev.raftd.simulation.check.History;
+import dev.raftd.simulation.check.Linearizability;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

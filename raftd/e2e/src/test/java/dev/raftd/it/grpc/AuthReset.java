@@ -5,7 +5,7 @@ import static dev.raftd.it.grpc.AuthStepGenerator.ROOT_PASSWORD;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import java.util.List;
 
 /// Disables authentication on both servers, deletes their users and roles, and brings them to the same auth revision.

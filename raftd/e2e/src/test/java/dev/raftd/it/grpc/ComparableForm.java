@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

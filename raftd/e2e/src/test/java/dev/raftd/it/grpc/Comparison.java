@@ -3,7 +3,7 @@ package dev.raftd.it.grpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.raftd.it.grpc.EtcdClient.Answer;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.stub.StreamObserver;

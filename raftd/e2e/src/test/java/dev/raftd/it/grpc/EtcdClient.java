@@ -1,7 +1,7 @@
 package dev.raftd.it.grpc;
 
 import com.google.protobuf.Message;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;

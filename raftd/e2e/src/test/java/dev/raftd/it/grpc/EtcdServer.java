@@ -3,7 +3,7 @@ package dev.raftd.it.grpc;
 import com.google.protobuf.ByteString;
 import dev.raftd.it.Dist;
 import dev.raftd.it.RealCluster;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

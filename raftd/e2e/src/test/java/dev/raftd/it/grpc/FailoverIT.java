@@ -8,7 +8,7 @@ import dev.raftd.it.Dist;
 import dev.raftd.it.Member;
 import dev.raftd.it.RealCluster;
 import dev.raftd.it.campaign.Tracer;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Path;

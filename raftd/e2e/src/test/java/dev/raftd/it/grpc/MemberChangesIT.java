@@ -8,7 +8,7 @@ import dev.raftd.it.Dist;
 import dev.raftd.it.Member;
 import dev.raftd.it.RealCluster;
 import dev.raftd.it.grpc.EtcdClient.Answer;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.raftd.it.grpc;
 
 import com.google.protobuf.Message;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 
 /// One step of a sequence. Revisions in its request are relative, see [ComparableForm#CURRENT].
 public sealed interface Step {

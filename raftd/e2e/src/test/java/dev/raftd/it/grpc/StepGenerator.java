@@ -2,7 +2,7 @@ package dev.raftd.it.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -1,7 +1,7 @@
 package dev.raftd.it.grpc;
 
 import com.google.protobuf.Message;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.raftd.it.speed;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;

@@ -1,7 +1,7 @@
 package dev.raftd.it.speed;
 
 import com.google.protobuf.ByteString;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 

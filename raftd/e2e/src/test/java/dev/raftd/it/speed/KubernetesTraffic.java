@@ -3,9 +3,9 @@ package dev.raftd.it.speed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.raftd.server.etcd.EtcdApi.RangeRequest;
-import dev.raftd.server.etcd.EtcdApi.RangeResponse;
-import dev.raftd.server.etcd.EtcdApi.WatchCreateRequest;
+import dev.raftd.server.protocol.etcd.EtcdApi.RangeRequest;
+import dev.raftd.server.protocol.etcd.EtcdApi.RangeResponse;
+import dev.raftd.server.protocol.etcd.EtcdApi.WatchCreateRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,10 +3,10 @@ package dev.raftd.it.speed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.raftd.server.etcd.EtcdApi.CompactionRequest;
-import dev.raftd.server.etcd.EtcdApi.DeleteRangeRequest;
-import dev.raftd.server.etcd.EtcdApi.RequestOp;
-import dev.raftd.server.etcd.EtcdApi.TxnRequest;
+import dev.raftd.server.protocol.etcd.EtcdApi.CompactionRequest;
+import dev.raftd.server.protocol.etcd.EtcdApi.DeleteRangeRequest;
+import dev.raftd.server.protocol.etcd.EtcdApi.RequestOp;
+import dev.raftd.server.protocol.etcd.EtcdApi.TxnRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.raftd.it.speed;
 
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package dev.raftd.it.speed;
 
 import com.google.protobuf.ByteString;
-import dev.raftd.server.etcd.EtcdApi.Compare;
-import dev.raftd.server.etcd.EtcdApi.PutRequest;
-import dev.raftd.server.etcd.EtcdApi.RangeRequest;
-import dev.raftd.server.etcd.EtcdApi.RequestOp;
-import dev.raftd.server.etcd.EtcdApi.TxnRequest;
+import dev.raftd.server.protocol.etcd.EtcdApi.Compare;
+import dev.raftd.server.protocol.etcd.EtcdApi.PutRequest;
+import dev.raftd.server.protocol.etcd.EtcdApi.RangeRequest;
+import dev.raftd.server.protocol.etcd.EtcdApi.RequestOp;
+import dev.raftd.server.protocol.etcd.EtcdApi.TxnRequest;
 import java.util.Random;
 
 /// Numbered objects with keys like those of Kubernetes, such as `/registry/pods/ns-017/pod-00001234`, and values that do not compress.

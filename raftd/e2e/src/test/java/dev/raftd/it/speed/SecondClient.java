@@ -2,7 +2,7 @@ package dev.raftd.it.speed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.server.etcd.EtcdApi.PutRequest;
+import dev.raftd.server.protocol.etcd.EtcdApi.PutRequest;
 import io.grpc.Status;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

@@ -3,7 +3,7 @@ package dev.raftd.it.speed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.it.Dist;
-import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.protocol.etcd.EtcdApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

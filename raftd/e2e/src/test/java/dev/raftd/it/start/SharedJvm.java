@@ -2,9 +2,9 @@ package dev.raftd.it.start;
 
 import ch.qos.logback.classic.LoggerContext;
 import dev.raftd.it.Dist;
-import dev.raftd.server.command.DefaultLog;
-import dev.raftd.server.command.Main;
-import dev.raftd.server.process.StopSignal;
+import dev.raftd.server.start.command.DefaultLog;
+import dev.raftd.server.start.command.Main;
+import dev.raftd.server.start.process.StopSignal;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

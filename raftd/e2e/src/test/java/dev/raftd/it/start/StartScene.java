@@ -3,10 +3,10 @@ package dev.raftd.it.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.it.Dist;
-import dev.raftd.server.net.Listeners;
-import dev.raftd.server.settings.Address;
-import dev.raftd.server.settings.DerivedIds;
-import dev.raftd.server.storage.Identity;
+import dev.raftd.server.network.net.Listeners;
+import dev.raftd.server.start.settings.Address;
+import dev.raftd.server.start.settings.DerivedIds;
+import dev.raftd.server.store.log.Identity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

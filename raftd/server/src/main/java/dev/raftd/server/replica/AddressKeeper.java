@@ -7,15 +7,15 @@ import dev.raftd.condition.Conditions;
 import dev.raftd.condition.Effects;
 import dev.raftd.condition.MemberCondition;
 import dev.raftd.raft.Storage;
-import dev.raftd.server.incarnation.Occupant;
-import dev.raftd.server.incarnation.Occupant.Standing;
-import dev.raftd.server.incarnation.OwnAddress;
-import dev.raftd.server.incarnation.SenderRules;
-import dev.raftd.server.membership.MemberChange;
-import dev.raftd.server.storage.AddressFiles;
-import dev.raftd.server.storage.Recovery;
-import dev.raftd.server.storage.StorageException;
-import dev.raftd.server.task.Task;
+import dev.raftd.server.base.disk.StorageException;
+import dev.raftd.server.base.task.Task;
+import dev.raftd.server.lifecycle.incarnation.Occupant;
+import dev.raftd.server.lifecycle.incarnation.Occupant.Standing;
+import dev.raftd.server.lifecycle.incarnation.OwnAddress;
+import dev.raftd.server.lifecycle.incarnation.SenderRules;
+import dev.raftd.server.store.log.AddressFiles;
+import dev.raftd.server.store.log.CrashRecovery;
+import dev.raftd.server.store.members.MemberChange;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -77,7 +77,7 @@ public final class AddressKeeper {
     private AddressFiles.@Nullable Note note;
 
     /// The replica may still be under construction.
-    public AddressKeeper(Replica replica, Recovery.Recovered stored, Place place, Supplier<Network> network) {
+    public AddressKeeper(Replica replica, CrashRecovery.Recovered stored, Place place, Supplier<Network> network) {
         this.replica = replica;
         log = stored.log();
         this.place = place;

@@ -3,24 +3,25 @@ package dev.raftd.server.replica;
 import dev.raftd.condition.Effects;
 import dev.raftd.raft.Storage;
 import dev.raftd.raftpb.SnapshotMetadata;
-import dev.raftd.server.archive.ArchiveSource;
-import dev.raftd.server.archive.CommitHistory;
-import dev.raftd.server.archive.CommitTime;
-import dev.raftd.server.incarnation.KnownPeers;
-import dev.raftd.server.kv.Ancestry;
-import dev.raftd.server.kv.FormatLevel;
-import dev.raftd.server.kv.StoreState;
-import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.kv.TimelineCommand;
-import dev.raftd.server.membership.MemberView;
-import dev.raftd.server.repair.MemberSite;
+import dev.raftd.server.base.reply.Failure;
+import dev.raftd.server.base.reply.Result;
+import dev.raftd.server.lifecycle.archive.ArchiveSource;
+import dev.raftd.server.lifecycle.archive.CommitHistory;
+import dev.raftd.server.lifecycle.archive.CommitListener;
+import dev.raftd.server.lifecycle.archive.CommitTime;
+import dev.raftd.server.lifecycle.incarnation.KnownPeers;
+import dev.raftd.server.lifecycle.repair.MemberSite;
 import dev.raftd.server.replica.Transport.Snapshots.SnapshotBytes;
-import dev.raftd.server.reply.Failure;
-import dev.raftd.server.reply.Result;
-import dev.raftd.server.statecheck.HashRequest;
-import dev.raftd.server.statecheck.HashResponse;
-import dev.raftd.server.storage.Recovery;
-import dev.raftd.server.storage.SnapshotStore;
+import dev.raftd.server.replica.statecheck.HashRequest;
+import dev.raftd.server.replica.statecheck.HashResponse;
+import dev.raftd.server.store.kv.Ancestry;
+import dev.raftd.server.store.kv.FormatLevel;
+import dev.raftd.server.store.kv.StoreState;
+import dev.raftd.server.store.kv.StoreView;
+import dev.raftd.server.store.kv.TimelineCommand;
+import dev.raftd.server.store.log.CrashRecovery;
+import dev.raftd.server.store.log.SnapshotStore;
+import dev.raftd.server.store.members.MemberView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// Connects the continuous backup to a replica and its files.
 ///
 /// @param waiter blocks until the replica has answered
-public record ArchivedReplica(long clusterId, Replica replica, Recovery.Recovered stored, KnownPeers peers,
+public record ArchivedReplica(long clusterId, Replica replica, CrashRecovery.Recovered stored, KnownPeers peers,
         Consumer<CompletableFuture<?>> waiter) implements ArchiveSource {
     /// The listener that fills the history for an archiver.
     public static CommitListener recording(CommitHistory times) {

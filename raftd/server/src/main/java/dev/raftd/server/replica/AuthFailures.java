@@ -1,9 +1,9 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.api.ErrorCode;
-import dev.raftd.server.kv.AuthRefusal;
-import dev.raftd.server.reply.Failure;
-import dev.raftd.server.reply.Failure.Rule;
+import dev.raftd.server.base.reply.Failure;
+import dev.raftd.server.base.reply.Failure.Rule;
+import dev.raftd.server.store.kv.AuthRefusal;
 
 /// Converts the store's refusals about users and roles to API errors.
 public final class AuthFailures {

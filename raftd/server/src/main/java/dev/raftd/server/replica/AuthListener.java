@@ -1,7 +1,7 @@
 package dev.raftd.server.replica;
 
-import dev.raftd.server.kv.AuthCommand;
-import dev.raftd.server.kv.AuthState;
+import dev.raftd.server.store.kv.AuthCommand;
+import dev.raftd.server.store.kv.AuthState;
 
 /// Observes logins and changes of users and roles. Called on the raft loop, which it must not block, before the proposer is answered.
 public interface AuthListener {

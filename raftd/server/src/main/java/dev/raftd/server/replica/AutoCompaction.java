@@ -3,8 +3,8 @@ package dev.raftd.server.replica;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.Capacity;
 import dev.raftd.api.EarlyCompaction;
-import dev.raftd.server.kv.StoreState;
-import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.store.kv.StoreState;
+import dev.raftd.server.store.kv.StoreView;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when the leader compacts the store, and at which revision. Confined to the raft loop.

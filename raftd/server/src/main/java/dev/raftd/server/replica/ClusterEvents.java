@@ -2,8 +2,8 @@ package dev.raftd.server.replica;
 
 import dev.raftd.MemberIds;
 import dev.raftd.raftpb.ConfState;
-import dev.raftd.server.kv.MemberInfo;
-import dev.raftd.server.membership.MemberView;
+import dev.raftd.server.store.kv.MemberInfo;
+import dev.raftd.server.store.members.MemberView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package dev.raftd.server.replica;
 
-import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.kv.WriteResult;
+import dev.raftd.server.store.kv.StoreView;
+import dev.raftd.server.store.kv.WriteResult;
 import java.util.function.Supplier;
 
 /// An applied command and its position in the log.

@@ -2,7 +2,8 @@ package dev.raftd.server.replica;
 
 import dev.raftd.raft.BasicStatus;
 import dev.raftd.raft.StateType;
-import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.lifecycle.archive.CommitListener;
+import dev.raftd.server.store.kv.StoreState;
 import java.util.function.LongUnaryOperator;
 
 /// Finds out when entries were committed. Confined to the raft loop.

@@ -2,7 +2,7 @@ package dev.raftd.server.replica;
 
 import dev.raftd.api.Evidence;
 import dev.raftd.raftpb.Message;
-import dev.raftd.server.inspect.Traffic;
+import dev.raftd.server.insight.inspect.Traffic;
 import java.util.List;
 import java.util.Map;
 

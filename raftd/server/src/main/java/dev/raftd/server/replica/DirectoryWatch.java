@@ -2,9 +2,9 @@ package dev.raftd.server.replica;
 
 import dev.raftd.condition.Effects;
 import dev.raftd.condition.MemberCondition;
-import dev.raftd.server.storage.OwnedDirectory;
-import dev.raftd.server.storage.StorageException;
-import dev.raftd.server.task.Task;
+import dev.raftd.server.base.disk.StorageException;
+import dev.raftd.server.base.task.Task;
+import dev.raftd.server.store.log.OwnedDirectory;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

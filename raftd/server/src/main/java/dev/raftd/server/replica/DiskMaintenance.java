@@ -3,10 +3,10 @@ package dev.raftd.server.replica;
 import dev.raftd.api.StatusResponse.DiskStatus;
 import dev.raftd.api.StatusResponse.ScrubPass;
 import dev.raftd.api.StatusResponse.ScrubStatus;
-import dev.raftd.server.storage.Recovery;
-import dev.raftd.server.storage.Scrub;
-import dev.raftd.server.storage.SegmentedLog;
-import dev.raftd.server.storage.SnapshotStore;
+import dev.raftd.server.store.log.CrashRecovery;
+import dev.raftd.server.store.log.Scrub;
+import dev.raftd.server.store.log.SegmentedLog;
+import dev.raftd.server.store.log.SnapshotStore;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,7 +33,7 @@ final class DiskMaintenance {
     private volatile long lastPassMillis;
 
     /// @param clock for display only
-    DiskMaintenance(Recovery.Recovered stored, Executor background, FatalHandler fatal, InstantSource clock) {
+    DiskMaintenance(CrashRecovery.Recovered stored, Executor background, FatalHandler fatal, InstantSource clock) {
         log = stored.log();
         scrub = stored.scrub();
         snapshots = stored.snapshots();

@@ -1,15 +1,15 @@
 package dev.raftd.server.replica;
 
-import dev.raftd.server.follow.CopyHost;
-import dev.raftd.server.kv.FollowCommand;
-import dev.raftd.server.kv.Requester;
-import dev.raftd.server.kv.StoreState;
-import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.kv.WriteResult;
-import dev.raftd.server.membership.MemberView;
-import dev.raftd.server.reply.Failure;
-import dev.raftd.server.reply.Result;
-import dev.raftd.server.storage.Verdicts;
+import dev.raftd.server.base.reply.Failure;
+import dev.raftd.server.base.reply.Result;
+import dev.raftd.server.lifecycle.follow.CopyHost;
+import dev.raftd.server.store.kv.FollowCommand;
+import dev.raftd.server.store.kv.Requester;
+import dev.raftd.server.store.kv.StoreState;
+import dev.raftd.server.store.kv.StoreView;
+import dev.raftd.server.store.kv.WriteResult;
+import dev.raftd.server.store.log.Verdicts;
+import dev.raftd.server.store.members.MemberView;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

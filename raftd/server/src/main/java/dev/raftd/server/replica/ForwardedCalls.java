@@ -1,16 +1,16 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.api.ErrorCode;
-import dev.raftd.server.follow.CopyForwarder;
-import dev.raftd.server.kv.Command;
-import dev.raftd.server.kv.Requester;
-import dev.raftd.server.kv.StoreState;
-import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.kv.WriteResult;
-import dev.raftd.server.lease.LeaseClock.LeaseTime;
-import dev.raftd.server.reply.Failure;
-import dev.raftd.server.reply.Reply;
-import dev.raftd.server.reply.Result;
+import dev.raftd.server.base.reply.Failure;
+import dev.raftd.server.base.reply.Reply;
+import dev.raftd.server.base.reply.Result;
+import dev.raftd.server.lifecycle.follow.CopyForwarder;
+import dev.raftd.server.replica.lease.LeaseClock.LeaseTime;
+import dev.raftd.server.store.kv.Command;
+import dev.raftd.server.store.kv.Requester;
+import dev.raftd.server.store.kv.StoreState;
+import dev.raftd.server.store.kv.StoreView;
+import dev.raftd.server.store.kv.WriteResult;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;

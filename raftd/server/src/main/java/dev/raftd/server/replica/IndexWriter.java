@@ -1,12 +1,12 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.raftpb.SnapshotMetadata;
-import dev.raftd.server.kv.FormatLevel;
-import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.membership.MemberView;
-import dev.raftd.server.mvcc.Usage;
-import dev.raftd.server.storage.SnapshotStore;
-import dev.raftd.server.storage.StorageException;
+import dev.raftd.server.base.disk.StorageException;
+import dev.raftd.server.store.kv.FormatLevel;
+import dev.raftd.server.store.kv.StoreView;
+import dev.raftd.server.store.log.SnapshotStore;
+import dev.raftd.server.store.members.MemberView;
+import dev.raftd.server.store.mvcc.Usage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 

@@ -5,16 +5,16 @@ import dev.raftd.api.Limit;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.condition.AlarmText;
-import dev.raftd.server.kv.OperationResult;
-import dev.raftd.server.kv.RangeResult;
-import dev.raftd.server.kv.WriteResult;
-import dev.raftd.server.reply.Failure;
-import dev.raftd.server.reply.Reply;
-import dev.raftd.server.reply.Result;
+import dev.raftd.server.base.reply.Failure;
+import dev.raftd.server.base.reply.Reply;
+import dev.raftd.server.base.reply.Result;
+import dev.raftd.server.store.kv.OperationResult;
+import dev.raftd.server.store.kv.RangeResult;
+import dev.raftd.server.store.kv.WriteResult;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Converts the result of a [dev.raftd.server.kv.KeyWrite] to the API's response.
+/// Converts the result of a [dev.raftd.server.store.kv.KeyWrite] to the API's response.
 public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<CommandResult> {
     public static final Failure READ_ONLY = Failure.notApplied(ErrorCode.READ_ONLY_COPY,
             "this cluster is a read-only copy of another one");

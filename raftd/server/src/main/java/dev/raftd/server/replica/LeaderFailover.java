@@ -6,7 +6,7 @@ import dev.raftd.raft.StateType;
 import dev.raftd.raft.StepResult;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.raftpb.Message;
-import dev.raftd.server.membership.Electorate;
+import dev.raftd.server.replica.membership.Electorate;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

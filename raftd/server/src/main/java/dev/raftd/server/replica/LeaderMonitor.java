@@ -3,7 +3,7 @@ package dev.raftd.server.replica;
 import dev.raftd.raft.RawNode;
 import dev.raftd.raft.StepResult;
 import dev.raftd.raftpb.ConfState;
-import dev.raftd.server.membership.MemberView;
+import dev.raftd.server.store.members.MemberView;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;

@@ -2,7 +2,7 @@ package dev.raftd.server.replica;
 
 import dev.raftd.raft.RawNode;
 import dev.raftd.raftpb.ConfState;
-import dev.raftd.server.membership.MemberView;
+import dev.raftd.server.store.members.MemberView;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;

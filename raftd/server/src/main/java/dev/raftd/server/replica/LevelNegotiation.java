@@ -1,15 +1,15 @@
 package dev.raftd.server.replica;
 
-import java.util.Collection;
-import java.util.stream.Collectors;
 import dev.raftd.MemberIds;
 import dev.raftd.api.ErrorCode;
-import dev.raftd.server.kv.FormatLevel;
-import dev.raftd.server.kv.StoreState;
-import dev.raftd.server.reply.Failure;
+import dev.raftd.server.base.reply.Failure;
+import dev.raftd.server.store.kv.FormatLevel;
+import dev.raftd.server.store.kv.StoreState;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

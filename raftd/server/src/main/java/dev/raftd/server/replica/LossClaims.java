@@ -5,22 +5,22 @@ import dev.raftd.condition.MemberCondition;
 import dev.raftd.quorum.MajorityConfig;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
-import dev.raftd.server.incarnation.Incarnation;
-import dev.raftd.server.kv.Command;
-import dev.raftd.server.kv.CommandCodec;
-import dev.raftd.server.kv.CommandCodec.DecodedEntry;
-import dev.raftd.server.kv.FollowCommand;
-import dev.raftd.server.kv.LimitCommand;
-import dev.raftd.server.kv.StoreState;
-import dev.raftd.server.repair.PeerState;
+import dev.raftd.server.base.disk.StorageException;
+import dev.raftd.server.lifecycle.incarnation.Incarnation;
+import dev.raftd.server.lifecycle.repair.PeerState;
 import dev.raftd.server.replica.ClaimRules.Outcome;
 import dev.raftd.server.replica.ClaimRules.Witness;
-import dev.raftd.server.storage.PartingMarks;
-import dev.raftd.server.storage.PartingMarks.Mark;
-import dev.raftd.server.storage.Recovery;
-import dev.raftd.server.storage.SegmentedLog;
-import dev.raftd.server.storage.StorageException;
-import dev.raftd.server.storage.Verdicts;
+import dev.raftd.server.store.kv.Command;
+import dev.raftd.server.store.kv.CommandCodec;
+import dev.raftd.server.store.kv.CommandCodec.DecodedEntry;
+import dev.raftd.server.store.kv.FollowCommand;
+import dev.raftd.server.store.kv.LimitCommand;
+import dev.raftd.server.store.kv.StoreState;
+import dev.raftd.server.store.log.CrashRecovery;
+import dev.raftd.server.store.log.PartingMarks;
+import dev.raftd.server.store.log.PartingMarks.Mark;
+import dev.raftd.server.store.log.SegmentedLog;
+import dev.raftd.server.store.log.Verdicts;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Set;
@@ -68,7 +68,7 @@ public final class LossClaims {
     private long seenWitness;
 
     /// The replica may still be under construction.
-    LossClaims(Replica replica, Recovery.Recovered stored, String dataDir, Supplier<? extends Witnesses> witnesses) {
+    LossClaims(Replica replica, CrashRecovery.Recovered stored, String dataDir, Supplier<? extends Witnesses> witnesses) {
         this.replica = replica;
         this.dataDir = dataDir;
         this.witnesses = witnesses;

@@ -1,6 +1,6 @@
 package dev.raftd.server.replica;
 
-import dev.raftd.server.storage.ValueFile;
+import dev.raftd.server.store.log.ValueFile;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package dev.raftd.server.replica;
 import dev.raftd.MemberIds;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.TransferResponse;
-import dev.raftd.server.reply.Failure;
-import dev.raftd.server.reply.Reply;
+import dev.raftd.server.base.reply.Failure;
+import dev.raftd.server.base.reply.Reply;
 
 /// Leadership transfers that are waiting for the new leader. Confined to the raft loop.
 final class PendingTransfers {

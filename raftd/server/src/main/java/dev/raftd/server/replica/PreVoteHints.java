@@ -2,7 +2,7 @@ package dev.raftd.server.replica;
 
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
-import dev.raftd.server.membership.MemberView;
+import dev.raftd.server.store.members.MemberView;
 import java.util.function.LongUnaryOperator;
 
 /// Adds the last applied entry to pre-vote messages, so that members learn of a committed membership change without a leader. The core

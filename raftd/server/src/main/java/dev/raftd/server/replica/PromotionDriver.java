@@ -3,10 +3,10 @@ package dev.raftd.server.replica;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.raft.Logger;
 import dev.raftd.raftpb.ConfChangeV2;
-import dev.raftd.server.membership.MemberChange;
-import dev.raftd.server.membership.Promotions;
-import dev.raftd.server.reply.Failure;
-import dev.raftd.server.reply.Result;
+import dev.raftd.server.base.reply.Failure;
+import dev.raftd.server.base.reply.Result;
+import dev.raftd.server.replica.membership.Promotions;
+import dev.raftd.server.store.members.MemberChange;
 import java.util.Map;
 import java.util.function.Consumer;
 

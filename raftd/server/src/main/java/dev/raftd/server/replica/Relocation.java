@@ -1,10 +1,10 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.raftpb.SnapshotMetadata;
-import dev.raftd.server.kv.KeyRange;
-import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.mvcc.KeyVersion;
-import dev.raftd.server.mvcc.ValuePlace;
+import dev.raftd.server.store.kv.KeyRange;
+import dev.raftd.server.store.kv.StoreView;
+import dev.raftd.server.store.mvcc.KeyVersion;
+import dev.raftd.server.store.mvcc.ValuePlace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.PrimitiveIterator;

@@ -15,34 +15,34 @@ import dev.raftd.raftpb.MessageType;
 import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.recording.FlightRecorder;
 import dev.raftd.recording.RecordingSink;
-import dev.raftd.server.inspect.Counters;
-import dev.raftd.server.inspect.Inspector;
-import dev.raftd.server.inspect.Instruments;
-import dev.raftd.server.inspect.Observation;
-import dev.raftd.server.inspect.ObservedMember;
-import dev.raftd.server.journey.JourneyRecorder;
-import dev.raftd.server.journey.JourneyRecorder.DurableBatch;
-import dev.raftd.server.kv.FollowState;
-import dev.raftd.server.kv.KvStore;
-import dev.raftd.server.kv.MemberInfo;
-import dev.raftd.server.kv.StoreState;
-import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.lease.ExpiryCounter;
-import dev.raftd.server.membership.MemberView;
-import dev.raftd.server.membership.PeerProbe;
-import dev.raftd.server.memory.Budgets;
-import dev.raftd.server.memory.SpareStore;
-import dev.raftd.server.repair.RepairAnswer;
-import dev.raftd.server.repair.RepairRequest;
-import dev.raftd.server.repair.RepairRules;
-import dev.raftd.server.reply.Failure;
-import dev.raftd.server.reply.Reply;
-import dev.raftd.server.statecheck.HashRequest;
-import dev.raftd.server.statecheck.HashResponse;
-import dev.raftd.server.statecheck.HashRing;
-import dev.raftd.server.statecheck.LocalState;
-import dev.raftd.server.storage.Recovery;
-import dev.raftd.server.storage.SegmentedLog;
+import dev.raftd.server.base.memory.Budgets;
+import dev.raftd.server.base.memory.SpareStore;
+import dev.raftd.server.base.reply.Failure;
+import dev.raftd.server.base.reply.Reply;
+import dev.raftd.server.insight.inspect.Counters;
+import dev.raftd.server.insight.inspect.Inspector;
+import dev.raftd.server.insight.inspect.Instruments;
+import dev.raftd.server.insight.inspect.Observation;
+import dev.raftd.server.insight.inspect.ObservedMember;
+import dev.raftd.server.insight.journey.JourneyRecorder;
+import dev.raftd.server.insight.journey.JourneyRecorder.DurableBatch;
+import dev.raftd.server.insight.space.ExpiryCounter;
+import dev.raftd.server.lifecycle.repair.RepairAnswer;
+import dev.raftd.server.lifecycle.repair.RepairRequest;
+import dev.raftd.server.lifecycle.repair.RepairRules;
+import dev.raftd.server.replica.membership.PeerProbe;
+import dev.raftd.server.replica.statecheck.HashRequest;
+import dev.raftd.server.replica.statecheck.HashResponse;
+import dev.raftd.server.replica.statecheck.HashRing;
+import dev.raftd.server.replica.statecheck.LocalState;
+import dev.raftd.server.store.kv.FollowState;
+import dev.raftd.server.store.kv.KvStore;
+import dev.raftd.server.store.kv.MemberInfo;
+import dev.raftd.server.store.kv.StoreState;
+import dev.raftd.server.store.kv.StoreView;
+import dev.raftd.server.store.log.CrashRecovery;
+import dev.raftd.server.store.log.SegmentedLog;
+import dev.raftd.server.store.members.MemberView;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -125,12 +125,12 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     private final CompletableFuture<Void> recovered = new CompletableFuture<>();
 
     /// Continues from the stored state. If nothing was ever stored, starts as `bootstrap` specifies.
-    public Replica(ReplicaConfig config, Recovery.Recovered stored, Bootstrap bootstrap, ReplicaEnvironment environment,
+    public Replica(ReplicaConfig config, CrashRecovery.Recovered stored, Bootstrap bootstrap, ReplicaEnvironment environment,
             ReplicaListeners listeners) {
         this(config, stored, bootstrap, environment, listeners, StartingStore.Preloaded.NONE);
     }
 
-    public Replica(ReplicaConfig config, Recovery.Recovered stored, Bootstrap bootstrap, ReplicaEnvironment environment,
+    public Replica(ReplicaConfig config, CrashRecovery.Recovered stored, Bootstrap bootstrap, ReplicaEnvironment environment,
             ReplicaListeners listeners, StartingStore.Preloaded preloaded) {
         this.listeners = listeners;
         this.config = config;

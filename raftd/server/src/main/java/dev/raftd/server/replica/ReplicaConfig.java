@@ -3,9 +3,9 @@ package dev.raftd.server.replica;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.raft.ElectionTimeouts;
 import dev.raftd.raft.Logger;
-import dev.raftd.server.kv.FormatLevel;
-import dev.raftd.server.memory.MemoryPlan;
-import dev.raftd.server.mvcc.KeyVersion;
+import dev.raftd.server.base.memory.MemoryPlan;
+import dev.raftd.server.store.kv.FormatLevel;
+import dev.raftd.server.store.mvcc.KeyVersion;
 import java.time.InstantSource;
 
 /// The configuration of a replica.

@@ -1,9 +1,10 @@
 package dev.raftd.server.replica;
 
-import dev.raftd.server.follow.CopyForwarder;
-import dev.raftd.server.inspect.Inspector;
-import dev.raftd.server.kv.FollowState;
-import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.insight.inspect.Inspector;
+import dev.raftd.server.lifecycle.archive.CommitListener;
+import dev.raftd.server.lifecycle.follow.CopyForwarder;
+import dev.raftd.server.store.kv.FollowState;
+import dev.raftd.server.store.kv.StoreView;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

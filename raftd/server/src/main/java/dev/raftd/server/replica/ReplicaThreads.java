@@ -1,7 +1,7 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.condition.Effects;
-import dev.raftd.server.storage.SegmentedLog;
+import dev.raftd.server.store.log.SegmentedLog;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;

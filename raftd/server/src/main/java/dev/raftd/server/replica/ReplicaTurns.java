@@ -8,8 +8,8 @@ import dev.raftd.raft.RawNode;
 import dev.raftd.raft.VoteRefusal;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.raftpb.Entry;
-import dev.raftd.server.kv.StoreState;
-import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.store.kv.StoreState;
+import dev.raftd.server.store.kv.StoreView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

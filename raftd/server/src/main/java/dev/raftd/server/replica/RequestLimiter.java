@@ -1,12 +1,12 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.Invariant;
-import dev.raftd.server.inspect.Counters;
-import dev.raftd.server.memory.Budget;
-import dev.raftd.server.memory.Budgets;
-import dev.raftd.server.reply.Failure;
-import dev.raftd.server.reply.Reply;
-import dev.raftd.server.reply.Result;
+import dev.raftd.server.base.memory.Budget;
+import dev.raftd.server.base.memory.Budgets;
+import dev.raftd.server.base.reply.Failure;
+import dev.raftd.server.base.reply.Reply;
+import dev.raftd.server.base.reply.Result;
+import dev.raftd.server.insight.inspect.Counters;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the number of pending requests, and the total size of pending writes. The gate limits sizes too, but a write may outlive

@@ -1,11 +1,11 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.raftpb.SnapshotMetadata;
-import dev.raftd.server.kv.KvStore;
-import dev.raftd.server.mvcc.KeyVersion;
-import dev.raftd.server.storage.Disk;
-import dev.raftd.server.storage.SnapshotStore.Info;
-import dev.raftd.server.storage.SnapshotStore;
+import dev.raftd.server.base.disk.Disk;
+import dev.raftd.server.store.kv.KvStore;
+import dev.raftd.server.store.log.SnapshotStore;
+import dev.raftd.server.store.log.SnapshotStore.Info;
+import dev.raftd.server.store.mvcc.KeyVersion;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,8 +2,8 @@ package dev.raftd.server.replica;
 
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.raftpb.SnapshotMetadata;
-import dev.raftd.server.kv.KvStore;
-import dev.raftd.server.storage.Recovery;
+import dev.raftd.server.store.kv.KvStore;
+import dev.raftd.server.store.log.CrashRecovery;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +32,7 @@ public record StartingStore(KvStore store, ConfState conf, SnapshotMetadata snap
         }
     }
 
-    static StartingStore load(Recovery.Recovered stored, SnapshotFiles files, StoredValues values, Preloaded preloaded) {
+    static StartingStore load(CrashRecovery.Recovered stored, SnapshotFiles files, StoredValues values, Preloaded preloaded) {
         StartingStore indexed = ofIndex(preloaded.index(files, stored.snapshot()), stored, values);
         if (indexed != null) {
             LOG.info("loaded the index file of entry {}", indexed.store.appliedIndex());
@@ -43,7 +43,7 @@ public record StartingStore(KvStore store, ConfState conf, SnapshotMetadata snap
         return new StartingStore(store, stored.log().initialState().confState(), stored.snapshot(), 0, false);
     }
 
-    private static @Nullable StartingStore ofIndex(@Nullable IndexFile index, Recovery.Recovered stored, StoredValues values) {
+    private static @Nullable StartingStore ofIndex(@Nullable IndexFile index, CrashRecovery.Recovered stored, StoredValues values) {
         return index != null && index.follows(stored.snapshot(), stored.log())
                 && values.open(index.ends(), stored.snapshot(), index.metadata().index())
                         ? new StartingStore(index.store().attach(values), index.metadata().confState(), stored.snapshot(), index.logBytes(),

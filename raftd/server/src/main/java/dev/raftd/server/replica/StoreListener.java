@@ -1,7 +1,7 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.api.StatusResponse.WatchStatus;
-import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.store.kv.StoreView;
 
 /// Observes new states of the store. Called on the raft loop, which it must not block.
 public interface StoreListener {

@@ -3,7 +3,7 @@ package dev.raftd.server.replica;
 import dev.raftd.api.Evidence;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.SnapshotMetadata;
-import dev.raftd.server.kv.FormatLevel;
+import dev.raftd.server.store.kv.FormatLevel;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

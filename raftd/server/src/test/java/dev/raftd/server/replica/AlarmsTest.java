@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Alarm;
 import dev.raftd.condition.MemberCondition;
-import dev.raftd.server.kv.Command;
-import dev.raftd.server.kv.StoreAlarm;
-import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.reply.Reply;
+import dev.raftd.server.base.reply.Reply;
+import dev.raftd.server.store.kv.Command;
+import dev.raftd.server.store.kv.StoreAlarm;
+import dev.raftd.server.store.kv.StoreView;
 import org.junit.jupiter.api.Test;
 
 class AlarmsTest {

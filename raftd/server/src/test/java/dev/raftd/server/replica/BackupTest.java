@@ -1,13 +1,13 @@
 package dev.raftd.server.replica;
 
-import dev.raftd.api.ErrorCode;
-import dev.raftd.backup.BackupReader;
-import dev.raftd.backup.StoreTally;
-import dev.raftd.server.storage.SimDisks;
 import static dev.raftd.server.replica.TestCluster.failure;
 import static dev.raftd.server.replica.TestCluster.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.ErrorCode;
+import dev.raftd.backup.BackupReader;
+import dev.raftd.backup.StoreTally;
+import dev.raftd.server.store.log.SimDisks;
 import org.junit.jupiter.api.Test;
 
 class BackupTest {

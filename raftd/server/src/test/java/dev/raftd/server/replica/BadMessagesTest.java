@@ -1,5 +1,8 @@
 package dev.raftd.server.replica;
 
+import static dev.raftd.server.replica.TestCluster.put;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.raftd.api.Alarm;
 import dev.raftd.raftpb.Codec;
 import dev.raftd.raftpb.ConfChange;
@@ -11,10 +14,7 @@ import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.raftpb.Snapshot;
 import dev.raftd.raftpb.SnapshotMetadata;
-import dev.raftd.server.membership.MemberChange;
-import static dev.raftd.server.replica.TestCluster.put;
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.raftd.server.store.members.MemberChange;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.BeforeEach;

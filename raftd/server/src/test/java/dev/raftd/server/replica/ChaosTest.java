@@ -1,15 +1,15 @@
 package dev.raftd.server.replica;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.raftd.api.Bytes;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.WriteResponse;
-import dev.raftd.server.kv.KeyWrite;
-import dev.raftd.server.kv.RequestId;
-import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.replica.TestCluster.PendingReply;
-import dev.raftd.server.reply.Result;
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.raftd.server.store.kv.KeyWrite;
+import dev.raftd.server.store.kv.RequestId;
+import dev.raftd.server.store.kv.StoreView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

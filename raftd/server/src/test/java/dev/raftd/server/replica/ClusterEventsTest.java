@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.raft.StateType;
 import dev.raftd.raftpb.ConfState;
-import dev.raftd.server.membership.MemberView;
+import dev.raftd.server.store.members.MemberView;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

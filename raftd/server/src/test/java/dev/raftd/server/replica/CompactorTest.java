@@ -12,24 +12,24 @@ import dev.raftd.raftpb.LocalNodes;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.raftpb.SnapshotMetadata;
-import dev.raftd.server.inspect.Counters;
-import dev.raftd.server.journey.JourneyRecorder;
-import dev.raftd.server.journey.JourneyRecorder.DurableBatch;
-import dev.raftd.server.kv.CommandCodec;
-import dev.raftd.server.kv.KvStore;
-import dev.raftd.server.kv.Operation;
-import dev.raftd.server.kv.Proposal;
-import dev.raftd.server.kv.ProposalOrigin;
-import dev.raftd.server.kv.Write;
-import dev.raftd.server.membership.MemberView;
-import dev.raftd.server.reply.Result;
-import dev.raftd.server.sim.SimDisk;
-import dev.raftd.server.storage.DataDir;
-import dev.raftd.server.storage.Identity;
-import dev.raftd.server.storage.LogConfig;
-import dev.raftd.server.storage.Pacer;
-import dev.raftd.server.storage.Recovery;
-import dev.raftd.server.storage.SegmentedLog;
+import dev.raftd.server.base.reply.Result;
+import dev.raftd.server.insight.inspect.Counters;
+import dev.raftd.server.insight.journey.JourneyRecorder;
+import dev.raftd.server.insight.journey.JourneyRecorder.DurableBatch;
+import dev.raftd.server.store.kv.CommandCodec;
+import dev.raftd.server.store.kv.KvStore;
+import dev.raftd.server.store.kv.Operation;
+import dev.raftd.server.store.kv.Proposal;
+import dev.raftd.server.store.kv.ProposalOrigin;
+import dev.raftd.server.store.kv.Write;
+import dev.raftd.server.store.log.CrashRecovery;
+import dev.raftd.server.store.log.DataDir;
+import dev.raftd.server.store.log.Identity;
+import dev.raftd.server.store.log.LogConfig;
+import dev.raftd.server.store.log.Pacer;
+import dev.raftd.server.store.log.SegmentedLog;
+import dev.raftd.server.store.members.MemberView;
+import dev.raftd.simulation.disk.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ class CompactorTest implements LogWriter.LogWriterListener {
     private static final int LARGE_BYTES = 1 << 20;
 
     private final SimDisk disk = new SimDisk();
-    private final Recovery.Recovered stored = Recovery.open(DataDir.open(disk, new Identity(SELF, 42)), SIZES);
+    private final CrashRecovery.Recovered stored = CrashRecovery.open(DataDir.open(disk, new Identity(SELF, 42)), SIZES);
     private final SegmentedLog log = stored.log();
     private final Counters counters = new Counters();
     private final SnapshotFiles files = new SnapshotFiles(stored.snapshots());
@@ -238,7 +238,7 @@ class CompactorTest implements LogWriter.LogWriterListener {
 
     /// Stores a snapshot file as received from a leader, without installing it.
     private void receive(long index) throws IOException {
-        Recovery.Recovered leader = Recovery.open(DataDir.open(new SimDisk(), new Identity(2, 42)), SIZES);
+        CrashRecovery.Recovered leader = CrashRecovery.open(DataDir.open(new SimDisk(), new Identity(2, 42)), SIZES);
         SnapshotFiles sent = new SnapshotFiles(leader.snapshots());
         SnapshotMetadata metadata = new SnapshotMetadata(ConfState.of(List.of(SELF)), index, 1);
         sent.write(store.view(), metadata, Pacer.none(), null);

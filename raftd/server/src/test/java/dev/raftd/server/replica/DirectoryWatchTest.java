@@ -3,11 +3,11 @@ package dev.raftd.server.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.WriteResponse;
-import dev.raftd.server.kv.Command;
-import dev.raftd.server.process.ExitReason;
-import dev.raftd.server.sim.SimDisk;
-import dev.raftd.server.storage.OwnedDirectory;
-import dev.raftd.server.storage.StorageException;
+import dev.raftd.server.base.disk.StorageException;
+import dev.raftd.server.start.process.ExitReason;
+import dev.raftd.server.store.kv.Command;
+import dev.raftd.server.store.log.OwnedDirectory;
+import dev.raftd.simulation.disk.SimDisk;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

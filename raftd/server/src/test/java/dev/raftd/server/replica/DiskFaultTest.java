@@ -1,18 +1,5 @@
 package dev.raftd.server.replica;
 
-import dev.raftd.api.Alarm;
-import dev.raftd.api.Bytes;
-import dev.raftd.api.ErrorCode;
-import dev.raftd.api.Outcome;
-import dev.raftd.api.StatusResponse.ScrubStatus;
-import dev.raftd.api.WriteResponse;
-import dev.raftd.server.kv.KeyWrite;
-import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.replica.TestCluster.PendingReply;
-import dev.raftd.server.reply.Reply;
-import dev.raftd.server.reply.Result;
-import dev.raftd.server.storage.SimDisks;
-import dev.raftd.server.storage.StorageException;
 import static dev.raftd.server.replica.TestCluster.begin;
 import static dev.raftd.server.replica.TestCluster.failure;
 import static dev.raftd.server.replica.TestCluster.ok;
@@ -20,6 +7,19 @@ import static dev.raftd.server.replica.TestCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.raftd.api.Alarm;
+import dev.raftd.api.Bytes;
+import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Outcome;
+import dev.raftd.api.StatusResponse.ScrubStatus;
+import dev.raftd.api.WriteResponse;
+import dev.raftd.server.base.disk.StorageException;
+import dev.raftd.server.base.reply.Reply;
+import dev.raftd.server.base.reply.Result;
+import dev.raftd.server.replica.TestCluster.PendingReply;
+import dev.raftd.server.store.kv.KeyWrite;
+import dev.raftd.server.store.kv.StoreView;
+import dev.raftd.server.store.log.SimDisks;
 import org.junit.jupiter.api.Test;
 
 class DiskFaultTest {

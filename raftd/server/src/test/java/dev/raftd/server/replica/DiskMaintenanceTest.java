@@ -2,7 +2,7 @@ package dev.raftd.server.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.server.storage.Scrub.ScrubProgress;
+import dev.raftd.server.store.log.Scrub.ScrubProgress;
 import org.junit.jupiter.api.Test;
 
 class DiskMaintenanceTest {

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.WriteResponse;
-import dev.raftd.server.kv.FormatLevel;
-import dev.raftd.server.kv.KeyRange;
-import dev.raftd.server.kv.Operation;
-import dev.raftd.server.kv.StoreState;
-import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.kv.Write;
+import dev.raftd.server.store.kv.FormatLevel;
+import dev.raftd.server.store.kv.KeyRange;
+import dev.raftd.server.store.kv.Operation;
+import dev.raftd.server.store.kv.StoreState;
+import dev.raftd.server.store.kv.StoreView;
+import dev.raftd.server.store.kv.Write;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -10,7 +10,7 @@ import dev.raftd.api.StatusResponse.LastCommit;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.raftpb.MessageType;
-import dev.raftd.server.inspect.Inspector;
+import dev.raftd.server.insight.inspect.Inspector;
 import dev.raftd.server.replica.TestCluster.PendingReply;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.OverwrittenResponse;
 import dev.raftd.raft.EntryId;
-import dev.raftd.server.kv.Requester;
+import dev.raftd.server.store.kv.Requester;
 import dev.raftd.why.Cause;
 import dev.raftd.why.CauseCode;
 import dev.raftd.why.ClusterEvidence;

@@ -6,7 +6,7 @@ import dev.raftd.api.MembersResponse;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.condition.MemberCondition;
 import dev.raftd.raftpb.MessageType;
-import dev.raftd.server.membership.MemberChange;
+import dev.raftd.server.store.members.MemberChange;
 import org.junit.jupiter.api.Test;
 
 /// A joining member shows no keys, and one without its directory can never catch up. A member that may have the only copy of an answered

@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
-import dev.raftd.api.Journey.JourneyMember;
 import dev.raftd.api.Journey;
-import dev.raftd.api.JourneyPart.JourneyStage;
+import dev.raftd.api.Journey.JourneyMember;
 import dev.raftd.api.JourneyPart;
+import dev.raftd.api.JourneyPart.JourneyStage;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.journey.JourneyMerge;
-import dev.raftd.server.inspect.Inspection.EntrySelector;
-import dev.raftd.server.membership.MemberChange;
-import dev.raftd.server.reply.Result;
+import dev.raftd.server.base.reply.Result;
+import dev.raftd.server.insight.inspect.Inspection.EntrySelector;
+import dev.raftd.server.store.members.MemberChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

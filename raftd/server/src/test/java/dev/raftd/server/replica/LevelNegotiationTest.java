@@ -11,16 +11,16 @@ import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
-import dev.raftd.server.kv.FormatLevel;
-import dev.raftd.server.membership.MemberChange;
-import dev.raftd.server.reply.Failure;
-import dev.raftd.server.reply.Result;
-import dev.raftd.server.storage.SimDisks;
+import dev.raftd.server.base.reply.Failure;
+import dev.raftd.server.base.reply.Result;
+import dev.raftd.server.store.kv.FormatLevel;
+import dev.raftd.server.store.kv.TimelineCommand;
+import dev.raftd.server.store.log.SimDisks;
+import dev.raftd.server.store.members.MemberChange;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import dev.raftd.server.kv.TimelineCommand;
 
 /// The levels at which a cluster of three writes.
 final class LevelNegotiationTest {

@@ -10,16 +10,16 @@ import dev.raftd.raftpb.LocalNodes;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.raftpb.SnapshotMetadata;
-import dev.raftd.server.inspect.Counters;
-import dev.raftd.server.journey.JourneyRecorder.DurableBatch;
-import dev.raftd.server.journey.JourneyRecorder;
-import dev.raftd.server.kv.KvStore;
-import dev.raftd.server.sim.SimDisk;
-import dev.raftd.server.storage.DataDir;
-import dev.raftd.server.storage.Identity;
-import dev.raftd.server.storage.LogConfig;
-import dev.raftd.server.storage.Recovery;
-import dev.raftd.server.storage.StorageException;
+import dev.raftd.server.base.disk.StorageException;
+import dev.raftd.server.insight.inspect.Counters;
+import dev.raftd.server.insight.journey.JourneyRecorder;
+import dev.raftd.server.insight.journey.JourneyRecorder.DurableBatch;
+import dev.raftd.server.store.kv.KvStore;
+import dev.raftd.server.store.log.CrashRecovery;
+import dev.raftd.server.store.log.DataDir;
+import dev.raftd.server.store.log.Identity;
+import dev.raftd.server.store.log.LogConfig;
+import dev.raftd.simulation.disk.SimDisk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -31,7 +31,7 @@ class LogWriterTest implements LogWriter.LogWriterListener {
     private static final LogConfig CONFIG = new LogConfig(2048, 0, 0, 6000, 0);
 
     private final SimDisk disk = new SimDisk();
-    private final Recovery.Recovered stored = open(disk);
+    private final CrashRecovery.Recovered stored = open(disk);
     private final Counters counters = new Counters();
     private long nanos;
     private final JourneyRecorder journeys = new JourneyRecorder(SELF, 1, 0, () -> ++nanos);
@@ -42,8 +42,8 @@ class LogWriterTest implements LogWriter.LogWriterListener {
     private final List<DurableBatch> batches = new ArrayList<>();
     private long firstSendNanos;
 
-    private static Recovery.Recovered open(SimDisk disk) {
-        return Recovery.open(DataDir.open(disk, new Identity(SELF, 42)), CONFIG);
+    private static CrashRecovery.Recovered open(SimDisk disk) {
+        return CrashRecovery.open(DataDir.open(disk, new Identity(SELF, 42)), CONFIG);
     }
 
     @Override
@@ -115,7 +115,7 @@ class LogWriterTest implements LogWriter.LogWriterListener {
 
     private LogWriter failInTheBackground(Consumer<SimDisk> fault) {
         SimDisk own = new SimDisk();
-        Recovery.Recovered opened = Recovery.open(DataDir.open(own, new Identity(SELF, 42)), new LogConfig(2048, 1, 0, 6000, 0));
+        CrashRecovery.Recovered opened = CrashRecovery.open(DataDir.open(own, new Identity(SELF, 42)), new LogConfig(2048, 1, 0, 6000, 0));
         List<Runnable> background = new ArrayList<>();
         LogWriter failing = new LogWriter(SELF, opened.log(), new SnapshotFiles(opened.snapshots()), this, background::add, () -> {},
                 () -> 0,

@@ -3,8 +3,8 @@ package dev.raftd.server.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.condition.Effects;
-import dev.raftd.server.kv.Command;
-import dev.raftd.server.storage.Recovery;
+import dev.raftd.server.store.kv.Command;
+import dev.raftd.server.store.log.CrashRecovery;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,7 +91,7 @@ final class LossClaimsTest {
         TestCluster young = TestCluster.of(3, 1, new ReplicaConfig.ReplicaLimits(d.requestTimeoutTicks(), d.waitingMax(),
                 new ReplicaConfig.Compaction(500_000, 0), d.promoteLagMax(), d.readys(), d.flow(), d.stalledMillis()));
         long id = young.follower();
-        Recovery.Recovered stored = Objects.requireNonNull(young.nodes.get(id).recovered);
+        CrashRecovery.Recovered stored = Objects.requireNonNull(young.nodes.get(id).recovered);
         LossClaims ofYoung = new LossClaims(young.replica(id), stored, "/data", () -> (_, _) -> null);
         for (int i = 0; i < 10; i++) {
             young.put(young.leader(), "a", "v".repeat(300_000));

@@ -3,7 +3,7 @@ package dev.raftd.server.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import dev.raftd.server.kv.Command;
+import dev.raftd.server.store.kv.Command;
 import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 

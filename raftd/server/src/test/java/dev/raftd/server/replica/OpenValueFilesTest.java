@@ -2,8 +2,8 @@ package dev.raftd.server.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.server.storage.StorageException;
-import dev.raftd.server.storage.ValueFile;
+import dev.raftd.server.base.disk.StorageException;
+import dev.raftd.server.store.log.ValueFile;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,10 +3,10 @@ package dev.raftd.server.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.raft.ReadState;
-import dev.raftd.server.inspect.Counters;
-import dev.raftd.server.kv.KvStore;
-import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.insight.inspect.Counters;
 import dev.raftd.server.replica.TestCluster.PendingReply;
+import dev.raftd.server.store.kv.KvStore;
+import dev.raftd.server.store.kv.StoreView;
 import org.junit.jupiter.api.Test;
 
 class PendingReadsTest {

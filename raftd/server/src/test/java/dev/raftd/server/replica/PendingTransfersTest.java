@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.TransferResponse;
-import dev.raftd.server.reply.Failure;
-import dev.raftd.server.reply.Result;
+import dev.raftd.server.base.reply.Failure;
+import dev.raftd.server.base.reply.Result;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,7 @@ import dev.raftd.api.MembersResponse;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
-import dev.raftd.server.membership.MemberChange;
+import dev.raftd.server.store.members.MemberChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

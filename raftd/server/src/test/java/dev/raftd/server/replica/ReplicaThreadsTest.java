@@ -1,25 +1,25 @@
 package dev.raftd.server.replica;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.raftd.api.Bytes;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.raft.Logger;
 import dev.raftd.raftpb.Message;
-import dev.raftd.server.kv.KeyWrite;
-import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.membership.PeerProbe;
-import dev.raftd.server.reply.Reply;
-import dev.raftd.server.reply.Result;
-import dev.raftd.server.storage.DataDir;
-import dev.raftd.server.storage.Disk;
-import dev.raftd.server.storage.Identity;
-import dev.raftd.server.storage.LogConfig;
-import dev.raftd.server.storage.Recovery;
-import dev.raftd.server.storage.SimDisks;
-import dev.raftd.server.storage.StorageException;
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.raftd.server.base.disk.Disk;
+import dev.raftd.server.base.disk.StorageException;
+import dev.raftd.server.base.reply.Reply;
+import dev.raftd.server.base.reply.Result;
+import dev.raftd.server.replica.membership.PeerProbe;
+import dev.raftd.server.store.kv.KeyWrite;
+import dev.raftd.server.store.kv.StoreView;
+import dev.raftd.server.store.log.CrashRecovery;
+import dev.raftd.server.store.log.DataDir;
+import dev.raftd.server.store.log.Identity;
+import dev.raftd.server.store.log.LogConfig;
+import dev.raftd.server.store.log.SimDisks;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -95,7 +95,7 @@ class ReplicaThreadsTest {
     /// @param stopped runs after the threads have been closed
     private void run(ReplicaAction use, AfterStop stopped) throws Exception {
         try (DataDir dir = DataDir.open(disk, new Identity(1, 7))) {
-            Recovery.Recovered stored = Recovery.open(dir, new LogConfig(64 << 10, 1 << 20, 1));
+            CrashRecovery.Recovered stored = CrashRecovery.open(dir, new LogConfig(64 << 10, 1 << 20, 1));
             StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(1, "member-1", Identity.hex(7), "test",
                     new StatusResponse.Urls("http://peer", "http://client"),
                     "memory");

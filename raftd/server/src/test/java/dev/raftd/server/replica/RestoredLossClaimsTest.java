@@ -3,12 +3,12 @@ package dev.raftd.server.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.condition.Effects;
-import dev.raftd.server.kv.Command;
-import dev.raftd.server.recovery.ClusterRecovery;
-import dev.raftd.server.recovery.Survivor;
-import dev.raftd.server.recovery.TestTargets;
-import dev.raftd.server.sim.SimDisk;
-import dev.raftd.server.storage.Identity;
+import dev.raftd.server.lifecycle.recover.ClusterRecovery;
+import dev.raftd.server.lifecycle.recover.Survivor;
+import dev.raftd.server.lifecycle.recover.TestTargets;
+import dev.raftd.server.store.kv.Command;
+import dev.raftd.server.store.log.Identity;
+import dev.raftd.simulation.disk.SimDisk;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.condition.Effects;
-import dev.raftd.server.kv.Ancestry;
-import dev.raftd.server.kv.FormatLevel;
-import dev.raftd.server.kv.TimelineCommand;
-import dev.raftd.server.reply.Result;
+import dev.raftd.server.base.reply.Result;
+import dev.raftd.server.store.kv.Ancestry;
+import dev.raftd.server.store.kv.FormatLevel;
+import dev.raftd.server.store.kv.TimelineCommand;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -7,17 +7,17 @@ import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
 import dev.raftd.raftpb.HardState;
 import dev.raftd.raftpb.SnapshotMetadata;
-import dev.raftd.server.kv.KvStore;
-import dev.raftd.server.kv.SnapshotEncoder;
-import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.storage.DataDir;
-import dev.raftd.server.storage.Identity;
-import dev.raftd.server.storage.LogConfig;
-import dev.raftd.server.storage.RealDisk;
-import dev.raftd.server.storage.Recovery;
-import dev.raftd.server.storage.SnapshotStore.Info;
-import dev.raftd.server.storage.SnapshotStore;
-import dev.raftd.server.storage.SnapshotWriter;
+import dev.raftd.server.base.disk.RealDisk;
+import dev.raftd.server.store.kv.KvStore;
+import dev.raftd.server.store.kv.SnapshotEncoder;
+import dev.raftd.server.store.kv.StoreView;
+import dev.raftd.server.store.log.CrashRecovery;
+import dev.raftd.server.store.log.DataDir;
+import dev.raftd.server.store.log.Identity;
+import dev.raftd.server.store.log.LogConfig;
+import dev.raftd.server.store.log.SnapshotStore;
+import dev.raftd.server.store.log.SnapshotStore.Info;
+import dev.raftd.server.store.log.SnapshotWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ class SnapshotPreloadTest {
     @BeforeEach
     void writeTwoSnapshots() {
         try (DataDir dir = DataDir.open(RealDisk.openUnsynced(data), IDENTITY)) {
-            Recovery.Recovered fresh = Recovery.open(dir, CONFIG);
+            CrashRecovery.Recovered fresh = CrashRecovery.open(dir, CONFIG);
             snapshots = fresh.snapshots();
             KvStore store = new KvStore();
             for (long index = 1; index <= 2; index++) {
@@ -74,9 +74,9 @@ class SnapshotPreloadTest {
         Files.write(newestFile(), bytes);
     }
 
-    private Recovery.Recovered recover(SnapshotPreload preload) {
+    private CrashRecovery.Recovered recover(SnapshotPreload preload) {
         try (DataDir dir = DataDir.open(RealDisk.openUnsynced(data), IDENTITY)) {
-            Recovery.Recovered recovered = Recovery.open(dir, CONFIG, preload::isVerified);
+            CrashRecovery.Recovered recovered = CrashRecovery.open(dir, CONFIG, preload::isVerified);
             recovered.log().close();
             return recovered;
         }
@@ -88,7 +88,7 @@ class SnapshotPreloadTest {
             assertThat(preload.isVerified(newest)).isTrue();
             // a second read would notice this
             damageNewest();
-            Recovery.Recovered recovered = recover(preload);
+            CrashRecovery.Recovered recovered = recover(preload);
             assertThat(preload.snapshot(new SnapshotFiles(recovered.snapshots()), recovered.snapshot()).appliedIndex()).isEqualTo(2);
             assertThat(preload.isVerified(newest)).as("the store is no longer referenced").isFalse();
         }
@@ -98,7 +98,7 @@ class SnapshotPreloadTest {
     void recoveryFallsBackIfTheNewestSnapshotIsDamaged() throws IOException {
         damageNewest();
         try (SnapshotPreload preload = preload()) {
-            Recovery.Recovered recovered = recover(preload);
+            CrashRecovery.Recovered recovered = recover(preload);
             assertThat(recovered.notes()).singleElement().asString().contains(newest.file(), "is damaged");
             assertThat(preload.snapshot(new SnapshotFiles(recovered.snapshots()), recovered.snapshot()).appliedIndex()).isEqualTo(1);
         }

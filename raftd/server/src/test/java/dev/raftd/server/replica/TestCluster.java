@@ -7,27 +7,27 @@ import dev.raftd.api.WriteResponse;
 import dev.raftd.raft.Logger;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
-import dev.raftd.server.inspect.Inspector;
-import dev.raftd.server.kv.KeyWrite;
-import dev.raftd.server.kv.StoreState;
-import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.membership.PeerProbe;
-import dev.raftd.server.memory.Budgets;
+import dev.raftd.server.base.disk.Disk;
+import dev.raftd.server.base.memory.Budgets;
+import dev.raftd.server.base.reply.Failure;
+import dev.raftd.server.base.reply.Reply;
+import dev.raftd.server.base.reply.Result;
+import dev.raftd.server.insight.inspect.Inspector;
 import dev.raftd.server.replica.Replica.FlightRecording;
-import dev.raftd.server.reply.Failure;
-import dev.raftd.server.reply.Reply;
-import dev.raftd.server.reply.Result;
-import dev.raftd.server.statecheck.HashRequest;
-import dev.raftd.server.statecheck.HashResponse;
-import dev.raftd.server.statecheck.StateCheck;
-import dev.raftd.server.storage.DataDir;
-import dev.raftd.server.storage.Disk;
-import dev.raftd.server.storage.Identity;
-import dev.raftd.server.storage.LogConfig;
-import dev.raftd.server.storage.Recovery;
-import dev.raftd.server.storage.SimDisks;
-import dev.raftd.why.ClusterEvidence.SilentMember;
+import dev.raftd.server.replica.membership.PeerProbe;
+import dev.raftd.server.replica.statecheck.HashRequest;
+import dev.raftd.server.replica.statecheck.HashResponse;
+import dev.raftd.server.replica.statecheck.StateCheck;
+import dev.raftd.server.store.kv.KeyWrite;
+import dev.raftd.server.store.kv.StoreState;
+import dev.raftd.server.store.kv.StoreView;
+import dev.raftd.server.store.log.CrashRecovery;
+import dev.raftd.server.store.log.DataDir;
+import dev.raftd.server.store.log.Identity;
+import dev.raftd.server.store.log.LogConfig;
+import dev.raftd.server.store.log.SimDisks;
 import dev.raftd.why.ClusterEvidence;
+import dev.raftd.why.ClusterEvidence.SilentMember;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -60,7 +60,7 @@ final class TestCluster {
     final class TestNode {
         final long id;
         Disk disk = SimDisks.fresh();
-        Recovery.@Nullable Recovered recovered;
+        CrashRecovery.@Nullable Recovered recovered;
         @Nullable
         Replica replica;
         @Nullable
@@ -214,7 +214,7 @@ final class TestCluster {
     private Replica start(long id, Bootstrap bootstrap) {
         TestNode node = nodes.computeIfAbsent(id, TestNode::new);
         DataDir dir = DataDir.open(node.disk, new Identity(id, clusterId));
-        Recovery.Recovered recovered = Recovery.open(dir, new LogConfig(64 << 10, 1 << 20, 1, 96 << 10, 16 << 10));
+        CrashRecovery.Recovered recovered = CrashRecovery.open(dir, new LogConfig(64 << 10, 1 << 20, 1, 96 << 10, 16 << 10));
         StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(id, "member-" + id, Identity.hex(clusterId), "test",
                 new StatusResponse.Urls(peerUrl(id), clientUrl(id)),
                 "memory");

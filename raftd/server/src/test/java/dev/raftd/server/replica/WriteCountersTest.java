@@ -3,11 +3,11 @@ package dev.raftd.server.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
-import dev.raftd.server.inspect.Counters;
-import dev.raftd.server.kv.KeyRange;
-import dev.raftd.server.kv.Operation;
-import dev.raftd.server.kv.Write;
-import dev.raftd.server.reply.Reply;
+import dev.raftd.server.base.reply.Reply;
+import dev.raftd.server.insight.inspect.Counters;
+import dev.raftd.server.store.kv.KeyRange;
+import dev.raftd.server.store.kv.Operation;
+import dev.raftd.server.store.kv.Write;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,0 +1,88 @@
+package dev.raftd.server.access.gate;
+
+import dev.raftd.server.network.net.ListenerRole;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/// The payloads of [SharedRenewals].
+///
+///     request  = 1 (caller lease(8 bytes))*
+///     caller   = 0                               that of the previous renewal
+///              | 1 address credential agent      as in a forwarded call's headers, each after its length (2 bytes)
+///     response = seconds(8 bytes)*               for each renewal
+@NullMarked
+final class RenewalCodec {
+    static final int COUNT_MAX = 512;
+    private static final int KIND = 1;
+    private static final Caller PEER = Caller.of(null, ListenerRole.PEERS);
+
+    record Renewal(Caller caller, long lease) {}
+
+    private RenewalCodec() {}
+
+    static byte[] encode(List<Renewal> renewals) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.write(KIND);
+            Caller previous = null;
+            for (Renewal renewal : renewals) {
+                boolean isOther = !renewal.caller.equals(previous);
+                out.writeBoolean(isOther);
+                if (isOther) {
+                    previous = renewal.caller;
+                    out.writeUTF(previous.address());
+                    out.writeUTF(ForwardedCredential.encode(previous.credential()));
+                    out.writeUTF(previous.agent());
+                }
+                out.writeLong(renewal.lease);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("a caller is too long", e);
+        }
+        return bytes.toByteArray();
+    }
+
+    /// Empty if the request is invalid, or of another kind.
+    static List<Renewal> decode(byte[] request) {
+        List<Renewal> renewals = new ArrayList<>();
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(request))) {
+            boolean isKnown = in.read() == KIND;
+            Caller caller = null;
+            while (in.available() > 0) {
+                caller = isKnown && in.readBoolean() ? PEER.forwarded(in.readUTF(), in.readUTF(), in.readUTF()) : caller;
+                if (caller == null || renewals.size() == COUNT_MAX) {
+                    return List.of();
+                }
+                renewals.add(new Renewal(caller, in.readLong()));
+            }
+            return List.copyOf(renewals);
+        } catch (IOException e) {
+            return List.of();
+        }
+    }
+
+    static byte[] encodeSeconds(long[] seconds) {
+        ByteBuffer out = ByteBuffer.allocate(seconds.length * Long.BYTES);
+        out.asLongBuffer().put(seconds);
+        return out.array();
+    }
+
+    /// Null unless the response has this many numbers.
+    static long @Nullable [] decodeSeconds(byte[] response, int count) {
+        if (response.length != count * Long.BYTES) {
+            return null;
+        }
+        long[] seconds = new long[count];
+        ByteBuffer.wrap(response).asLongBuffer().get(seconds);
+        return seconds;
+    }
+}

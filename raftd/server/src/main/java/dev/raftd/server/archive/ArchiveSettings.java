@@ -1,8 +1,0 @@
-package dev.raftd.server.archive;
-
-import java.time.Duration;
-
-/// The validated options of the continuous backup.
-///
-/// @param retention how far back a restore must be possible
-public record ArchiveSettings(ArchiveTarget target, Duration retention) {}

@@ -1,6 +1,0 @@
-package dev.raftd.server.archive;
-
-import dev.raftd.raftpb.Entry;
-
-/// A committed entry of the Raft log.
-public record ArchivedEntry(Entry entry, CommitTime time) {}

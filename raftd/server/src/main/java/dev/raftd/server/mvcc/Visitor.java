@@ -1,8 +1,0 @@
-package dev.raftd.server.mvcc;
-
-/// Receives items one at a time.
-@FunctionalInterface
-public interface Visitor<T> {
-    /// @return whether to continue
-    boolean visit(T item);
-}

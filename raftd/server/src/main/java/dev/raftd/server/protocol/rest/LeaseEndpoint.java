@@ -1,0 +1,105 @@
+package dev.raftd.server.protocol.rest;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import dev.raftd.api.Bytes;
+import dev.raftd.api.ErrorCode;
+import dev.raftd.api.LeaseRequest;
+import dev.raftd.api.LeaseResponse;
+import dev.raftd.api.LeasesResponse;
+import dev.raftd.api.Paths;
+import dev.raftd.api.RevisionResponse;
+import dev.raftd.server.access.gate.Gate;
+import dev.raftd.server.access.gate.LeaseGate;
+import dev.raftd.server.access.gate.RequestLimits;
+import dev.raftd.server.base.reply.Reply;
+import dev.raftd.server.protocol.http.BadRequestException;
+import dev.raftd.server.protocol.http.ClientRequest;
+import dev.raftd.server.protocol.http.Exchange;
+import dev.raftd.server.protocol.http.JsonBodies;
+import dev.raftd.server.protocol.http.LeaderProxy;
+import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.replica.lease.LeaseClock.LeaseTime;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Lease operations: grant, list, show, keep alive, revoke. Requests that return the remaining TTL are forwarded to the leader.
+final class LeaseEndpoint {
+    private final ObjectReader grantRequests = JsonBodies.reader(LeaseRequest.class)
+            .without(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
+    private final ObjectWriter leaseWriter = JsonBodies.writer(LeaseResponse.class);
+    private final ObjectWriter leaseListWriter = JsonBodies.writer(LeasesResponse.class);
+    private final ObjectWriter revisionWriter = JsonBodies.writer(RevisionResponse.class);
+    private final Gate gate;
+
+    LeaseEndpoint(Gate gate) {
+        this.gate = gate;
+    }
+
+    void grant(ClientRequest request, Exchange exchange) throws BadRequestException {
+        request.query();
+        LeaseRequest body = JsonBodies.read(grantRequests, request.body());
+        if (body.ttlSeconds() < 1) {
+            throw BadRequestException
+                    .invalid("ttlSeconds is " + body.ttlSeconds() + "; it must be a number from 1 to " + RequestLimits.LEASE_SECONDS_MAX);
+        }
+        gate.leases().grant(exchange.caller(), LeaseIds.parse(body.id(), 0), body.ttlSeconds(),
+                exchange.reply(
+                        (LeaseGate.Grant grant) -> TxnEndpoint.ifApplied(exchange, grant.done(), applied -> exchange.json(leaseWriter,
+                                new LeaseResponse(LeaseIds.text(grant.id()), grant.ttlSeconds(), grant.ttlSeconds(), List.of())))));
+    }
+
+    void list(ClientRequest request, Exchange exchange) throws BadRequestException {
+        request.query();
+        gate.leases().list(exchange.caller(), false, exchange.reply(leases -> exchange.respond(JsonBodies.MEDIA_TYPE,
+                leases.body((revision, all, out) -> leaseListWriter.writeValue(out, new LeasesResponse(
+                        all.stream().map(l -> new LeasesResponse.GrantedLease(LeaseIds.text(l.id()), l.ttlSeconds())).toList()))))));
+    }
+
+    void show(ClientRequest request, Exchange exchange) throws BadRequestException {
+        respondWithTtl(request, exchange, false);
+    }
+
+    void keepAlive(ClientRequest request, Exchange exchange) throws BadRequestException {
+        respondWithTtl(request, exchange, true);
+    }
+
+    private void respondWithTtl(ClientRequest request, Exchange exchange, boolean renew) throws BadRequestException {
+        request.query();
+        long id = id(request);
+        Reply<@Nullable LeaseTime> reply = exchange.reply((LeaseTime time) -> {
+            if (time == null) {
+                exchange.problem(ErrorCode.LEASE_NOT_FOUND, "lease " + LeaseIds.text(id) + " does not exist or has expired");
+                return;
+            }
+            if (renew) {
+                // without the keys, a renewal never fails for lack of memory
+                exchange.json(leaseWriter, response(time, List.of()));
+            } else {
+                gate.leases().keys(exchange.caller(), id, exchange.reply(keys -> exchange.respond(JsonBodies.MEDIA_TYPE,
+                        keys.body((revision, all, out) -> leaseWriter.writeValue(out, response(time, all))))));
+            }
+        });
+        LeaderProxy.atLeaderWithRetry(gate, request, exchange, renew
+                ? () -> gate.leases().renew(exchange.caller(), id, reply)
+                : () -> gate.leases().timeToLive(exchange.caller(), id, reply));
+    }
+
+    private static LeaseResponse response(LeaseTime time, List<Bytes> keys) {
+        return new LeaseResponse(LeaseIds.text(time.id()), time.grantedSeconds(), time.remainingSeconds(), keys);
+    }
+
+    void revoke(ClientRequest request, Exchange exchange) throws BadRequestException {
+        request.query();
+        gate.leases().revoke(exchange.caller(), id(request),
+                exchange.reply((CommandResult done) -> TxnEndpoint.ifApplied(exchange, done,
+                        applied -> exchange.json(revisionWriter, new RevisionResponse(applied.revision())))));
+    }
+
+    private static long id(ClientRequest request) throws BadRequestException {
+        String text = request.path().substring(Paths.LEASES.length() + 1);
+        int slash = text.indexOf('/');
+        return LeaseIds.parse(slash < 0 ? text : text.substring(0, slash), 0);
+    }
+}

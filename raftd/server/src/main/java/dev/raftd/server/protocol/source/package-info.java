@@ -1,0 +1,19 @@
+/// A gRPC client for the cluster that a copy follows.
+///
+///     SourceMember member = new SourceDialer(access, tls, dataDir).connect("https://10.0.0.1:2379", 0);
+///
+///     SourceMember <── EtcdSource: messages, login, cluster id ── SourceChannel: frames on HTTP/2 ── SourceErrors: the next step
+///
+/// 1. Only [EtcdChanges] changes the source. It sends no request twice, and none on a connection whose cluster id is unproved.
+/// 2. The password and the certificates are read again for each connection, and appear in no message.
+///
+/// Threads: all calls block. A connection is confined to one thread, except for the calls that a copy forwards.
+///
+/// ## Decisions
+///
+/// - *OkHttp instead of Netty.* A watch and a few polls need no event loop, and a blocking read is the back-pressure on the source.
+/// - *No pings.* etcd closes a connection that pings often. The copy notices a dead watch when the source's revision passes it.
+@NullMarked
+package dev.raftd.server.protocol.source;
+
+import org.jspecify.annotations.NullMarked;

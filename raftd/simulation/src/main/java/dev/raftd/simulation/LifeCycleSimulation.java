@@ -1,0 +1,210 @@
+package dev.raftd.simulation;
+
+import static dev.raftd.simulation.RepairWorld.SECOND;
+import static dev.raftd.simulation.RepairWorld.check;
+
+import dev.raftd.server.start.process.ExitReason;
+import dev.raftd.server.store.members.MemberChange;
+import dev.raftd.simulation.disk.SimDisk;
+import java.util.List;
+import java.util.Optional;
+
+/// Simulates the starts of three members amid power cuts. The seed's lowest three bits select `--self-repair`, `--follow` and an archive.
+///
+/// Without self-repair, a member with the wrong data must refuse to start (`REFUSES`), and an operator then follows its advice. After
+/// each episode, every machine must be a voter with every acknowledged write (`RECOVERY`). Every eighth seed also runs a
+/// [HistorySimulation].
+///
+/// | invariant | meaning |
+/// |---|---|
+/// | `KNOWS_ITS_PLACE`, `NO_REGROUPING` | a member reports its move; members that have all moved elect no leader before an operator agrees |
+/// | `NOT_DISPLACED` | a clone is refused, and neither stops nor replaces its member |
+/// | `OWN_DIRECTORY` | a second after its directory is lost, a member neither serves nor writes; it keeps running, and does not lead |
+/// | `CONDITION_ENDS`, `HARMLESS` | a condition ends with its cause; a clean-up of files without data raises none |
+/// | `OWN_FAULT`, `OWN_REASON` | etcd's API blames no healthy member; `why` shows a member's own fault before a guess about its network |
+/// | `CRITICAL` | if no member serves, the severity is critical |
+/// | `WAITS` | an empty member with a new token waits while the old cluster runs, and while it is only silent |
+public final class LifeCycleSimulation {
+    private static final int EPISODES = 3;
+    private static final long FENCE = 42;
+
+    private final RepairWorld world;
+    private final SeededRandom random;
+    private final RepairScene scene;
+    private final PlaceFaults places;
+    private final boolean repairs;
+    private long lastId = 100;
+
+    private LifeCycleSimulation(RepairWorld world, boolean repairs) {
+        this.world = world;
+        this.repairs = repairs;
+        random = world.random.fork("episodes");
+        scene = new RepairScene(world, random);
+        places = new PlaceFaults(world, scene, random);
+        world.machines.forEach(machine -> machine.repairsItself = repairs);
+    }
+
+    public static SimulationResult run(long seed) {
+        SimulationLogging.disable();
+        RepairWorld world = new RepairWorld(seed, List.of(3), 2 << 10);
+        world.copy = (seed & 2) == 0 ? null : new SimCopy(world);
+        world.backup = (seed & 4) == 0 ? null : new SimBackup(world);
+        try (SimFibers _ = world.copy == null ? null : world.copy.fibers; SimFibers _ = world.backup == null ? null : world.backup.fibers) {
+            SimulationResult result = world.run(new LifeCycleSimulation(world, (seed & 1) != 0)::play);
+            SimulationResult histories = result.violation() == null && (seed & 7) == 0 ? HistorySimulation.run(seed) : result;
+            return histories.violation() == null ? result : histories;
+        }
+    }
+
+    private void play() {
+        scene.write();
+        if (!repairs && (world.copy != null || random.percent(30))) {
+            world.beginHistory(RepairWorld.foundedBy(1));
+            world.machines.getFirst().listed = 1;
+            growFrom(world.machines.getFirst());
+        }
+        disturb();
+        for (int i = 0; i < EPISODES; i++) {
+            RepairMachine machine = random.pick(world.machines);
+            switch (random.below(world.copy == null ? 8 : 7)) {
+                case 0 -> loseVolume(machine);
+                case 1 -> damageVolume(machine);
+                case 2 -> attachOtherVolume(scene.pick(2));
+                case 3 -> places.move();
+                case 4 -> places.missAddresses();
+                case 5 -> places.startClones();
+                case 6 -> {
+                    places.loseDirectory(machine);
+                    loseVolume(machine);
+                }
+                default -> forceNewCluster(machine);
+            }
+            disturb();
+        }
+        places.awaitEndOfConditions();
+        places.tidyUp();
+        places.returnDirectories();
+        scene.recover();
+        places.awaitEndOfConditions();
+        if (!repairs && world.copy == null) {
+            FoundingFaults foundings = new FoundingFaults(world, scene, random);
+            foundings.abandonRestore();
+            disturb();
+            if (world.backup == null) {
+                foundings.replaceInPlace();
+                disturb();
+            }
+        }
+    }
+
+    private void disturb() {
+        scene.disturb(List.of());
+        scene.recover();
+    }
+
+    private void loseVolume(RepairMachine machine) {
+        machine.replaceVolume(new SimDisk());
+        if (!repairs) {
+            world.allowStartUnlessAnnounced(machine.id);
+        }
+        if (world.copy != null && machine.listed == 1) {
+            // after a switch, the fence must stop the import even if no member can call
+            world.separate(machine);
+            world.copy.source.rules.setAlarm(FENCE, true);
+            expectRefusal("source_fenced", machine);
+            world.copy.source.rules.setAlarm(FENCE, false);
+            world.separated.clear();
+        }
+        replaceAfter("data_missing", machine);
+    }
+
+    private void damageVolume(RepairMachine machine) {
+        machine.stop();
+        machine.disk().replace("identity", new byte[]{1});
+        replaceAfter("corrupt", machine);
+    }
+
+    private void attachOtherVolume(List<RepairMachine> pair) {
+        RepairMachine machine = pair.getFirst();
+        machine.stop();
+        SimDisk own = machine.disk().copy();
+        machine.replaceVolume(pair.getLast().disk().copy());
+        expectRefusal("other_member", machine);
+        machine.replaceVolume(own);
+    }
+
+    private void forceNewCluster(RepairMachine survivor) {
+        // the survivor takes part in every commit from here on, so its log has all acknowledged writes
+        random.pick(othersThan(survivor)).stop();
+        scene.pass(5 * SECOND);
+        othersThan(survivor).forEach(lost -> lost.replaceVolume(new SimDisk()));
+        survivor.stop();
+        world.beginHistory(random.between(1, Long.MAX_VALUE - 1));
+        survivor.forcesNewCluster = true;
+        growFrom(survivor);
+    }
+
+    private void growFrom(RepairMachine first) {
+        first.disk().crashAt(first.disk().operations() + random.scaled(1, 200));
+        first.start();
+        scene.await("its first member", () -> first.member() != null);
+        first.forcesNewCluster = false;
+        if (!repairs) {
+            othersThan(first).forEach(added -> admit(added, new MemberChange.Add(++lastId, added.url, false)));
+
+        }
+    }
+
+    private void replaceAfter(String code, RepairMachine machine) {
+        if (!repairs) {
+            expectRefusal(code, machine);
+            machine.replaceVolume(new SimDisk());
+            admit(machine, new MemberChange.Replace(machine.id, ++lastId, machine.url));
+        }
+    }
+
+    private void expectRefusal(String code, RepairMachine machine) {
+        machine.lastExit = null;
+        machine.start();
+        scene.pass(3 * SECOND);
+        check(Optional.ofNullable(machine.lastExit).map(ExitReason::code).equals(Optional.of(code)), "REFUSES",
+                machine.name + " does not exit with " + code);
+    }
+
+    /// The new member is started before the change is committed, and exits until then.
+    private void admit(RepairMachine machine, MemberChange change) {
+        machine.id = lastId;
+        machine.listed = world.machines.size();
+        if (world.copy == null && random.percent(30)) {
+            // a founder does not wait for silent members
+            world.machines.forEach(each -> each.disk().crashAt(Long.MAX_VALUE));
+            scene.await("the addition of " + machine.name, () -> {
+                propose(change);
+                return !world.running().isEmpty()
+                        && world.running().stream().allMatch(member -> member.replica.view().isMember(machine.id));
+            });
+            machine.joins = false;
+            expectRefusal("wrong_cluster", machine);
+            machine.stop();
+        }
+        machine.joins = true;
+        machine.disk().crashAt(machine.disk().operations() + random.scaled(1, 100));
+        machine.start();
+        scene.await("the new member " + machine.name, () -> {
+            propose(change);
+            return world.running().stream().anyMatch(member -> member.id == machine.id && member.replica.isReady());
+        });
+    }
+
+    private void propose(MemberChange change) {
+        for (RepairMember member : world.running()) {
+            if (member.replica.view().leads() && !member.replica.view().isMember(change.id())) {
+                member.replica.requests().change(change, false, _ -> {});
+            }
+        }
+    }
+
+    private List<RepairMachine> othersThan(RepairMachine machine) {
+        return world.machines.stream().filter(other -> !other.equals(machine)).toList();
+    }
+}

@@ -1,0 +1,79 @@
+package dev.raftd.simulation;
+
+import dev.raftd.server.lifecycle.archive.ArchiveSettings;
+import dev.raftd.server.lifecycle.archive.ArchiveSource;
+import dev.raftd.server.lifecycle.archive.Archiver;
+import dev.raftd.server.lifecycle.archive.CommitHistory;
+import dev.raftd.server.lifecycle.incarnation.KnownPeers;
+import dev.raftd.server.replica.ArchivedReplica;
+import dev.raftd.server.store.log.CrashRecovery;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/// The archive of a [BackupSimulation], and the threads with which each member writes it.
+final class SimBackup {
+    private static final long ANSWER_NANOS = 20 * RunParameters.MILLIS;
+
+    /// The backup of a running member.
+    record MemberBackup(ArchivedReplica source, Archiver archiver) {}
+
+    final NavigableMap<String, byte[]> files = new TreeMap<>();
+    final SimFibers fibers = new SimFibers();
+    final Duration retention;
+    /// The target as the members see it.
+    final SimTarget target;
+    SimTarget.TargetFault fault = SimTarget.TargetFault.NONE;
+    /// Like [#firstMillis], but rolled back with the volumes, because the cluster can then reach the same store again.
+    Map<Long, Long> reachedMillis = new TreeMap<>();
+    /// Distinguishes the peer URLs of a second cluster, for which the same machines stand in.
+    String site = "";
+    private final RepairWorld world;
+    /// When any member first had a store, by its hash.
+    private final Map<Long, Long> firstMillis = new TreeMap<>();
+
+    SimBackup(RepairWorld world) {
+        this.world = world;
+        retention = Duration.ofSeconds(world.random.pick(List.of(8, 20, 60)));
+        target = new SimTarget(world, files, () -> fault, fibers::sleep);
+    }
+
+    MemberBackup start(RepairMember member, long clusterId, CrashRecovery.Recovered stored, KnownPeers peers, CommitHistory commits) {
+        ArchivedReplica source = new ArchivedReplica(clusterId, member.replica, stored, peers, answer -> {
+            member.machine.after(0, member::work);
+            while (!answer.isDone()) {
+                fibers.sleep(ANSWER_NANOS);
+            }
+        });
+        Archiver archiver = new Archiver(new ArchiveSettings(target, retention), source, commits,
+                new Archiver.Environment(world::wallClock, () -> world.events.nowNanos() / RunParameters.MILLIS, world.random::nextLong,
+                        () -> world.machines.stream().map(machine -> machine.url + site).toList()));
+        fibers.repeat(member.machine, archiver.tasks(), () -> true);
+        return new MemberBackup(source, archiver);
+    }
+
+    /// Replaces the content of the target, and returns the former content.
+    Map<String, byte[]> swap(Map<String, byte[]> content) {
+        Map<String, byte[]> former = new TreeMap<>(files);
+        files.clear();
+        files.putAll(content);
+        return former;
+    }
+
+    /// Records the stores that a member has gone through.
+    void observe(ArchiveSource member) {
+        long index = member.applied().index();
+        long nowMillis = world.wallClock().toEpochMilli();
+        while (member.hashAt(index) != 0 && reachedMillis.putIfAbsent(member.hashAt(index), nowMillis) == null) {
+            firstMillis.putIfAbsent(member.hashAt(index), nowMillis);
+            index--;
+        }
+    }
+
+    /// Returns the maximum if no member has ever had a store with this hash.
+    long firstMillis(long hash) {
+        return firstMillis.getOrDefault(hash, Long.MAX_VALUE);
+    }
+}

@@ -1,0 +1,302 @@
+package dev.raftd.simulation;
+
+import dev.raftd.api.Evidence;
+import dev.raftd.api.MembersResponse;
+import dev.raftd.raftpb.Message;
+import dev.raftd.raftpb.MessageType;
+import dev.raftd.server.lifecycle.incarnation.SenderRules;
+import dev.raftd.server.network.transport.ClusterView;
+import dev.raftd.server.network.transport.MemoryPort;
+import dev.raftd.server.network.transport.PeerDirectory;
+import dev.raftd.server.network.transport.TransportConfig;
+import dev.raftd.server.replica.Replica;
+import dev.raftd.server.replica.SnapshotFiles;
+import dev.raftd.server.replica.Transport;
+import dev.raftd.server.replica.statecheck.HashRequest;
+import dev.raftd.server.replica.statecheck.HashResponse;
+import dev.raftd.server.store.log.Identity;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A process's transport: real frames, checks and handshakes over simulated connections.
+final class SimTransport implements Transport, ClusterView {
+    private final World world;
+    private final SimProcess process;
+    private final Replica replica;
+    private final SnapshotFiles files;
+    private final MemoryPort port;
+    private final TreeMap<Long, SimLink> links = new TreeMap<>();
+    private final List<SimConnection> accepted = new ArrayList<>();
+    private final Set<Long> snapshotReceivers = new HashSet<>();
+    private @Nullable SimConnection feeding;
+    private final ArrayDeque<Runnable> waitingConnections = new ArrayDeque<>();
+    private boolean opening;
+    private boolean silent;
+    private boolean receivedSnapshot;
+
+    SimTransport(World world, SimProcess process, Replica replica, SnapshotFiles files) {
+        this.world = world;
+        this.process = process;
+        this.replica = replica;
+        this.files = files;
+        TransportConfig config = new TransportConfig(process.id(), Identity.hex(SimProcess.CLUSTER), "sim");
+        port = new MemoryPort(config, process.knownPeers(), new SimInbox(), files, this,
+                new PeerDirectory(process.id(), replica::isRemoved),
+                _ -> SenderRules.Verdict.AT_STORED_URL);
+    }
+
+    // sending
+
+    @Override
+    public void members(Map<Long, String> peerUrls) {
+        port.members(peerUrls);
+        connect();
+    }
+
+    private void connect() {
+        Set<Long> all = port.peerIds();
+        links.entrySet().removeIf(e -> {
+            if (!all.contains(e.getKey())) {
+                e.getValue().close();
+                return true;
+            }
+            return false;
+        });
+        for (long id : all) {
+            if (id != process.id() && !links.containsKey(id)) {
+                SimLink link = new SimLink(world, process, port, id);
+                links.put(id, link);
+                link.connect();
+            }
+        }
+    }
+
+    @Override
+    public void send(Message m) {
+        world.rules.sending(process, m);
+        SimLink link = links.get(m.to());
+        boolean snapshot = m.type() == MessageType.MSG_SNAP;
+        if (link == null) {
+            unreachable(m.to());
+            if (snapshot) {
+                replica.snapshotSent(m.to(), false);
+            }
+        } else if (snapshot) {
+            sendSnapshot(m);
+        } else {
+            link.send(m);
+        }
+    }
+
+    /// One at a time for each peer, as in the daemon. A second one would end the first at the receiver, whose failure would start a third.
+    private void sendSnapshot(Message m) {
+        if (snapshotReceivers.add(m.to())) {
+            new SnapshotTransfer(world, process, port, files, m).begin();
+        } else {
+            replica.snapshotSent(m.to(), false);
+        }
+    }
+
+    @Override
+    public boolean isBusy(long peer) {
+        SimLink link = links.get(peer);
+        return link != null && link.isBusy();
+    }
+
+    @Override
+    public void probe(long peer, Runnable refused) {
+        SimNet.Path path = world.net.path(process.id(), peer);
+        path.travel(() -> {
+            if (world.net.isRefused(process.id(), peer)) {
+                world.coverage.hit("probe refused");
+                path.back().travel(() -> process.run(refused));
+            }
+        });
+    }
+
+    @Override
+    public void restartSilenceTimers() {
+        links.values().forEach(SimLink::received);
+    }
+
+    /// Sends an exit notice to all peers.
+    void announceExit() {
+        for (long peer : links.keySet()) {
+            world.net.path(process.id(), peer).travel(() -> {
+                SimNode node = world.nodes.get(peer);
+                SimProcess to = node == null ? null : node.process();
+                if (to != null && to.isServing()) {
+                    to.run(() -> to.replica().exitAnnounced(process.id()));
+                }
+            });
+        }
+    }
+
+    /// Not needed in simulations.
+    @Override
+    public List<Evidence.Link> links() {
+        return List.of();
+    }
+
+    void unreachable(long peer) {
+        replica.unreachable(peer);
+        process.wakeLoop();
+    }
+
+    void snapshotSent(long peer, boolean ok) {
+        snapshotReceivers.remove(peer);
+        if (process.isAlive()) {
+            replica.snapshotSent(peer, ok);
+            process.wakeLoop();
+        }
+    }
+
+    /// Whether a snapshot may have replaced the store, so that earlier changes are no longer available.
+    boolean hasReceivedSnapshot() {
+        return receivedSnapshot;
+    }
+
+    @Nullable
+    SimLink link(long peer) {
+        return links.get(peer);
+    }
+
+    // receiving
+
+    /// Handles incoming connections, one at a time, because the sender's incarnation must be stored before a connection is accepted.
+    void open(MemoryPort.Hello hello, long snapshotBytes, Runnable disconnect, Consumer<MemoryPort.OpenedConnection> opened) {
+        waitingConnections.add(() -> {
+            MemoryPort.OpenedConnection result = port.open(hello, snapshotBytes, disconnect);
+            if (result.inbound() != null && !port.isConfigured(hello.from())) {
+                world.coverage.hit("unknown member admitted");
+                connect();
+            }
+            opened.accept(result);
+        });
+        if (!opening) {
+            opening = true;
+            for (Runnable next = waitingConnections.poll(); next != null; next = waitingConnections.poll()) {
+                next.run();
+            }
+            opening = false;
+        }
+    }
+
+    void accepted(SimConnection connection) {
+        accepted.removeIf(SimConnection::isBroken);
+        accepted.add(connection);
+    }
+
+    /// Handles received data.
+    ///
+    /// @return the reason to close the connection, null if it stays open
+    @Nullable
+    String feed(SimConnection connection, MemoryPort.Inbound inbound, byte[] bytes) {
+        SimLink link = links.get(inbound.peer());
+        if (link != null) {
+            link.received();
+        }
+        feeding = connection;
+        String error = inbound.feed(bytes);
+        feeding = null;
+        return error;
+    }
+
+    private final class SimInbox implements MessageReceiver {
+        @Override
+        public boolean received(Message m) {
+            SimConnection from = feeding;
+            world.check(from == null || !from.isCorrupted(), Rule.BYTES, "member %d accepted corrupted data as %s", process.id(), m);
+            world.events.note(m.type().ordinal() * 31L + m.from() << 32 ^ m.term() << 16 ^ m.index());
+            world.rules.received(process, m);
+            receivedSnapshot |= m.type() == MessageType.MSG_SNAP;
+            boolean accepted = replica.received(m);
+            process.wakeLoop();
+            return accepted;
+        }
+
+        @Override
+        public void streamOpened(long peer) {
+            replica.streamOpened(peer);
+        }
+
+        @Override
+        public void streamEnded(long peer) {
+            replica.streamEnded(peer);
+        }
+
+        @Override
+        public void unreachable(long peer) {
+            SimTransport.this.unreachable(peer);
+        }
+
+        @Override
+        public void snapshotSent(long peer, boolean ok) {
+            SimTransport.this.snapshotSent(peer, ok);
+        }
+    }
+
+    // implementation of ClusterView
+
+    @Override
+    public MembersResponse members() {
+        return replica.membersNow();
+    }
+
+    @Override
+    public boolean isRemoved(long id) {
+        return replica.isRemoved(id);
+    }
+
+    @Override
+    public boolean isRemovedDurably(long id) {
+        return replica.isRemovedDurably(id);
+    }
+
+    @Override
+    public void removed(long reporter) {
+        process.run(() -> replica.removalConfirmedBy(reporter));
+    }
+
+    @Override
+    public void dataMissing(long reporter) {
+        process.run(() -> process.onDataLossReported(reporter));
+    }
+
+    @Override
+    public void dataRolledBack(long reporter) {
+        dataMissing(reporter);
+    }
+
+    @Override
+    public @Nullable HashResponse hashes(HashRequest request) {
+        return replica.answer(request);
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+        process.failed(cause);
+    }
+
+    // shutdown
+
+    /// Called on a power failure, so that the peers are not notified that their connections have ended.
+    void silence() {
+        silent = true;
+    }
+
+    void ended() {
+        if (!silent) {
+            accepted.forEach(SimConnection::fail);
+            links.values().forEach(SimLink::finishConnection);
+        }
+        accepted.clear();
+    }
+}

@@ -1,0 +1,16 @@
+package dev.raftd.simulation;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.raftd.InvariantError;
+import org.junit.jupiter.api.Test;
+
+class SeedRunTest {
+    @Test
+    void anErrorInTheSimulationIsReported() {
+        SeedRun run = new SeedRun(1, 10, seed -> Simulation.run(seed, SimOptions.DEFAULT), () -> {
+            throw new InvariantError("thrown by the test");
+        }, summary -> {});
+        assertThatThrownBy(() -> run.run(1)).hasRootCauseMessage("thrown by the test");
+    }
+}

@@ -1,0 +1,66 @@
+package dev.raftd.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.InvariantError;
+import dev.raftd.api.Bytes;
+import dev.raftd.api.KeyValue;
+import dev.raftd.server.replica.Bootstrap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+final class ViolationReportTest {
+    @Test
+    void theReportShowsTheNamedMembersAndEndsWithTheRuleAndTheSeed() {
+        SimulationLogging.disable();
+        World world = new World(1, SimOptions.DEFAULT.withTrace(true));
+        TreeMap<Long, String> founders = new TreeMap<>(Map.of(1L, SimProcess.url(1), 2L, SimProcess.url(2), 12L, SimProcess.url(12)));
+        founders.keySet().forEach(id -> world.nodes.put(id, new SimNode(world, id, Bootstrap.founding(founders))));
+        world.nodes.values().forEach(node -> node.startAfter(1_000));
+        world.events.run(5 * RepairWorld.SECOND, () -> true);
+        world.node(12).kill();
+        world.events.run(60 * RepairWorld.SECOND, () -> true);
+        KeyValue padded = new KeyValue(Bytes.utf8("k"), Bytes.utf8("x".repeat(500)), 2, 3, 2, 0);
+        world.check(false, Rule.READ, "member 12 and leader 2 have %s in %s", List.of(padded), world.rules.stores.configuration());
+
+        List<String> lines = ViolationReport.of(1, world.violation());
+        assertThat(lines).hasSizeLessThan(40).allMatch(line -> line.length() <= 80 && !line.contains("["))
+                .startsWith("seed 1 violates READ after 60.000000 virtual seconds:").contains("member 12: down", "    5.000 s  is killed")
+                .endsWith("rule READ, seed 1; involved: member 2, member 12");
+        assertThat(String.join(" ", lines).replaceAll(" +", " ")).contains("mod revision 3", "in voters 1 2 12")
+                .containsPattern("has no connection to member 12 \\(\\d+ times\\)");
+    }
+
+    @Test
+    void aFailureOfTheWholeClusterShowsEveryMachine() {
+        SimulationLogging.disable();
+        RepairWorld world = new RepairWorld(7, List.of(3), 16 << 10);
+        SimulationResult result = world.run(() -> {
+            world.machines.forEach(RepairMachine::start);
+            world.events.run(60 * RepairWorld.SECOND, () -> !world.isWhole());
+            throw new InvariantError("thrown by the test");
+        });
+        assertThat(ViolationReport.of(7, result.violation())).allMatch(line -> line.length() <= 80)
+                .anyMatch(line -> line.contains("becomes leader in term")).endsWith("rule NO_BUG, seed 7; involved: m1, m2, m3");
+    }
+
+    @Test
+    void aFailureInTheStepOfAMachineNamesThatMachine() {
+        RepairWorld world = new RepairWorld(7, List.of(3), 16 << 10);
+        world.machines.forEach(RepairMachine::stop);
+        SimulationResult result = world.run(() -> world.machines.get(1).run(() -> RepairWorld.check(false, "LIMIT", "too many")));
+        assertThat(ViolationReport.of(7, result.violation())).contains("  on m2: too many").endsWith("rule LIMIT, seed 7; involved: m2");
+    }
+
+    @Test
+    void seedsAreGroupedByRule() {
+        assertThat(ViolationReport.byRule(List.of(violating(1, "READ"), violating(2, "LEASE"), violating(3, "READ"))))
+                .containsExactly("seeds by rule:", "  LEASE (1): 2", "  READ (2): 1 3");
+    }
+
+    private static SimulationResult violating(long seed, String rule) {
+        return new SimulationResult(seed, new SimulationResult.Violation(rule, "", 0, List.of()), 0, 0, 0, Map.of());
+    }
+}
