@@ -1,22 +1,10 @@
-package dev.raftd.simulation.check;
+package dev.raftd.server.store.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.raftpb.CodecException;
-import dev.raftd.server.store.kv.Command;
-import dev.raftd.server.store.kv.CommandText;
-import dev.raftd.server.store.kv.Compare;
-import dev.raftd.server.store.kv.KeyRange;
-import dev.raftd.server.store.kv.Lease;
-import dev.raftd.server.store.kv.Operation;
-import dev.raftd.server.store.kv.RangeQuery;
-import dev.raftd.server.store.kv.RangeReader;
-import dev.raftd.server.store.kv.StoreDriver;
-import dev.raftd.server.store.kv.StoreView;
-import dev.raftd.server.store.kv.Write;
-import dev.raftd.server.store.kv.WriteCheck;
-import dev.raftd.server.store.kv.WriteResult;
+import dev.raftd.simulation.check.StoreModel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -1,11 +1,9 @@
-package dev.raftd.server.store.log;
+package dev.raftd.server.base.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import dev.raftd.server.base.disk.Disk;
-import dev.raftd.server.base.disk.DiskException;
-import dev.raftd.server.base.disk.RealDisk;
+import dev.raftd.server.store.log.StorageNode;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
