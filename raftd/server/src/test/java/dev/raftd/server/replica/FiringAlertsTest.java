@@ -69,7 +69,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Each rule of alerts.yml fires on the metrics of a replica with that fault, and not on those of the minutes before. Prometheus' promtool
 /// evaluates the rules.
 class FiringAlertsTest {
-    private static final Path RULES = Path.of("alerts.yml").toAbsolutePath();
+    private static final Path RULES = Path.of(System.getProperty("top.dir"), "raftd/dist/alerts.yml");
     private static final ClientId CLIENT = new ClientId("app", "");
     private static final long QUOTA_BYTES = 20 << 20;
     private static final long INDEX_BYTES_MAX = 16 << 20;

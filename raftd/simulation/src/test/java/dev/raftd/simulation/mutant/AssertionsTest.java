@@ -62,11 +62,11 @@ final class AssertionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"archive/Archiver | claim.register(environment.placeNames()); | dev.raftd.InvariantError",
-            "upkeep/TaskTable | private void checkPeerPort() { | dev.raftd.InvariantError",
-            "Raftd | void serve() { | IllegalStateException", "Raftd | void serve() { | StackOverflowError"})
+    @CsvSource(delimiter = '|', value = {"lifecycle/archive/Archiver | claim.register(environment.placeNames()); | dev.raftd.InvariantError",
+            "start/upkeep/TaskTable | private void checkPeerPort() { | dev.raftd.InvariantError",
+            "start/Raftd | void serve() { | IllegalStateException", "start/Raftd | void serve() { | StackOverflowError"})
     void theProcessExitsWithTheReason(String type, String place, String thrown, @TempDir Path dir) throws Exception {
-        Mutant.Edit edit = new Mutant.Edit("raftd/src/main/java/dev/raftd/server/" + type + ".java", place,
+        Mutant.Edit edit = new Mutant.Edit("raftd/server/src/main/java/dev/raftd/server/" + type + ".java", place,
                 place + " if (true) { throw new " + thrown + "(\"thrown by the test\"); }");
         for (var compiled : MutantClasses.compile(new Mutant(type, "", "", List.of(edit)).sources(TOP)).entrySet()) {
             Path file = dir.resolve(compiled.getKey().replace('.', '/') + ".class");

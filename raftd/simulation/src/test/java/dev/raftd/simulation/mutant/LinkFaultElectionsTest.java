@@ -18,11 +18,10 @@ import org.junit.jupiter.api.Test;
 @Tag("soak-mutants")
 final class LinkFaultElectionsTest {
     private static final int SEEDS = 20;
-    private static final String SOURCES = "raftd/src/main/java/dev/raftd/server/";
     private static final Mutant RANDOM_TIMEOUTS = new Mutant("random-timeouts", "Members wait for a random election timeout.", "", List.of(
-            new Mutant.Edit(SOURCES + "replica/LeaderFailover.java", "endedStreams.add(peer);", ""),
-            new Mutant.Edit(SOURCES + "replica/LeaderTimeout.java", "if (mayLead) {", "if (false) {"),
-            new Mutant.Edit(SOURCES + "sim/RecoveryPhase.java", "if (check.isApplicable()) {", "if (false) {")));
+            new Mutant.Edit("raftd/server/src/main/java/dev/raftd/server/replica/LeaderFailover.java", "endedStreams.add(peer);", ""),
+            new Mutant.Edit("raftd/server/src/main/java/dev/raftd/server/replica/LeaderTimeout.java", "if (mayLead) {", "if (false) {"),
+            new Mutant.Edit("raftd/simulation/src/main/java/dev/raftd/simulation/RecoveryPhase.java", "if (check.isApplicable()) {", "if (false) {")));
 
     /// Counts the elections that the faults of a seed cause. Its interface uses only JDK types, which all class loaders share.
     public static final class ElectionCounter implements LongUnaryOperator {

@@ -57,7 +57,7 @@ record Mutant(String name, String why, String focus, List<Edit> edits) {
     TreeMap<String, String> sourcesWithoutAssertions(Path top) throws IOException {
         String isMuted = """
                 StackWalker.getInstance().walk(frames -> frames.skip(1).findFirst()).orElseThrow().getClassName()
-                        .matches("dev.raftd.server.(replica|archive|follow|lease|watch|membership|kv.FollowTable).*")""";
+                        .matches("dev.raftd.server.(replica.(?!statecheck)|lifecycle.(archive|follow)|store.(members|kv.FollowTable)).*")""";
         TreeMap<String, String> sources = sources(top);
         sources.put("dev.raftd.Invariant",
                 Files.readString(top.resolve("common/raft/src/main/java/dev/raftd/Invariant.java")).replace("!holds", "!holds && !" + isMuted));

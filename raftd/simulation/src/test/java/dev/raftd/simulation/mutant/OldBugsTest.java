@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestFactory;
 @Tag("soak-mutants")
 class OldBugsTest {
     private static final Path TOP = Path.of(System.getProperty("top.dir"));
-    private static final Path CORE_TESTS = TOP.resolve("common/src/test/java");
+    private static final Path CORE_TESTS = TOP.resolve("common/raft/src/test/java");
 
     @TestFactory
     Stream<DynamicTest> theTestOfABugFailsWithoutItsFix() throws IOException {
@@ -58,7 +58,7 @@ class OldBugsTest {
         }
     }
 
-    /// The tests of `common` are not on this module's class path, so their package is compiled, too.
+    /// The tests of the library are not on this module's class path, so their package is compiled, too.
     private static TreeMap<String, String> coreTests(String className) throws IOException {
         TreeMap<String, String> sources = new TreeMap<>();
         Path file = CORE_TESTS.resolve(className.replace('.', '/') + ".java");

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Every error names the fault, the value and the next step.
 final class ErrorTextsTest extends ServerTest {
-    private static final Path SOURCES = Path.of(System.getProperty("top.dir"), "raftd/src/main/java/dev/raftd/server");
+    private static final Path SOURCES = Path.of(System.getProperty("top.dir"), "raftd/server/src/main/java/dev/raftd/server");
     /// A call that creates an error, up to the end of its statement.
     private static final Pattern ERROR = Pattern.compile(
             "(?:BadRequestException\\s*\\.invalid|new BadRequestException|problem|problemLater|Failure\\s*\\.notApplied|Failure\\s*\\.unknown|"

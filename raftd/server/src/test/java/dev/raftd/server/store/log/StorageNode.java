@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import org.slf4j.LoggerFactory;
 
 /// A node's storage, opened in the same way as by the daemon.
-record StorageNode(DataDir dir, SegmentedLog log, SnapshotStore snapshots, CrashRecovery.Recovered recovered) implements AutoCloseable {
+public record StorageNode(DataDir dir, SegmentedLog log, SnapshotStore snapshots, CrashRecovery.Recovered recovered) implements AutoCloseable {
     static {
         // thousands of damaged logs are opened, and each is logged
         ((Logger) LoggerFactory.getLogger("dev.raftd.server.store.log")).setLevel(Level.OFF);
@@ -20,7 +20,7 @@ record StorageNode(DataDir dir, SegmentedLog log, SnapshotStore snapshots, Crash
 
     static final Identity IDENTITY = new Identity(1, 0xc0ffee);
 
-    static StorageNode open(Disk disk, LogConfig config) {
+    public static StorageNode open(Disk disk, LogConfig config) {
         DataDir dir = DataDir.open(disk, IDENTITY);
         try {
             CrashRecovery.Recovered recovered = CrashRecovery.open(dir, config);
@@ -32,7 +32,7 @@ record StorageNode(DataDir dir, SegmentedLog log, SnapshotStore snapshots, Crash
     }
 
     /// Small segments without a cache, so that every read goes to the disk.
-    static LogConfig config(int segmentBytes) {
+    public static LogConfig config(int segmentBytes) {
         return new LogConfig(segmentBytes, 0, 1);
     }
 
