@@ -8,7 +8,8 @@ import org.slf4j.LoggerFactory;
 final class SimulationLogging {
     static {
         for (String name : new String[]{"dev.raftd.server.store.log", "dev.raftd.server.replica", "dev.raftd.server.network.transport",
-                "dev.raftd.server.insight.inspect", "dev.raftd.server.start.startup", "dev.raftd.server.base.task", "dev.raftd.server.lifecycle.archive",
+                "dev.raftd.server.insight.inspect", "dev.raftd.server.start.startup", "dev.raftd.server.base.task",
+                "dev.raftd.server.lifecycle.archive",
                 "dev.raftd.server.lifecycle.follow"}) {
             if (LoggerFactory.getLogger(name) instanceof Logger logger) {
                 logger.setLevel(Level.OFF);

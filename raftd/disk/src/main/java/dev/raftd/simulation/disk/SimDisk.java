@@ -190,8 +190,7 @@ public final class SimDisk implements Disk {
 
     /// Returns a matching file whose directory entry is not durable, or else the last matching file if it has unsynced data, or else null.
     /// Unsynced data in earlier log files does not matter, because it can only come after the file's last record.
-    public @Nullable
-    String findDirtyFile(Predicate<String> name) {
+    public @Nullable String findDirtyFile(Predicate<String> name) {
         for (String changed : pendingNames()) {
             if (name.test(changed) && files.containsKey(changed) && durableFiles.get(changed) != files.get(changed)) {
                 return changed;

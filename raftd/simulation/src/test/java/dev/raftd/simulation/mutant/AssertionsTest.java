@@ -62,7 +62,8 @@ final class AssertionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"lifecycle/archive/Archiver | claim.register(environment.placeNames()); | dev.raftd.InvariantError",
+    @CsvSource(delimiter = '|', value = {
+            "lifecycle/archive/Archiver | claim.register(environment.placeNames()); | dev.raftd.InvariantError",
             "start/upkeep/TaskTable | private void checkPeerPort() { | dev.raftd.InvariantError",
             "start/Raftd | void serve() { | IllegalStateException", "start/Raftd | void serve() { | StackOverflowError"})
     void theProcessExitsWithTheReason(String type, String place, String thrown, @TempDir Path dir) throws Exception {
@@ -75,7 +76,8 @@ final class AssertionsTest {
         }
         Path output = dir.resolve("output");
         Process member = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
-                "-cp", dir + ":" + System.getProperty("java.class.path"), "dev.raftd.server.start.command.Main", "start", "--id", "1", "--peers",
+                "-cp", dir + ":" + System.getProperty("java.class.path"), "dev.raftd.server.start.command.Main", "start", "--id", "1",
+                "--peers",
                 "1=" + TestPorts.reserveUrl(), "--listen-client", TestPorts.reserveUrl(), "--data-dir", dir + "/data", "--backup-to",
                 dir + "/archive").redirectErrorStream(true).redirectOutput(output.toFile()).start();
         try {

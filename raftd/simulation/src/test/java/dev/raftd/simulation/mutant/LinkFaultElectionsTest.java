@@ -21,7 +21,8 @@ final class LinkFaultElectionsTest {
     private static final Mutant RANDOM_TIMEOUTS = new Mutant("random-timeouts", "Members wait for a random election timeout.", "", List.of(
             new Mutant.Edit("raftd/server/src/main/java/dev/raftd/server/replica/LeaderFailover.java", "endedStreams.add(peer);", ""),
             new Mutant.Edit("raftd/server/src/main/java/dev/raftd/server/replica/LeaderTimeout.java", "if (mayLead) {", "if (false) {"),
-            new Mutant.Edit("raftd/simulation/src/main/java/dev/raftd/simulation/RecoveryPhase.java", "if (check.isApplicable()) {", "if (false) {")));
+            new Mutant.Edit("raftd/simulation/src/main/java/dev/raftd/simulation/RecoveryPhase.java", "if (check.isApplicable()) {",
+                    "if (false) {")));
 
     /// Counts the elections that the faults of a seed cause. Its interface uses only JDK types, which all class loaders share.
     public static final class ElectionCounter implements LongUnaryOperator {

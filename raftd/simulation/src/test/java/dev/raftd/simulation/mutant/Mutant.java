@@ -60,7 +60,8 @@ record Mutant(String name, String why, String focus, List<Edit> edits) {
                         .matches("dev.raftd.server.(replica.(?!statecheck)|lifecycle.(archive|follow)|store.(members|kv.FollowTable)).*")""";
         TreeMap<String, String> sources = sources(top);
         sources.put("dev.raftd.Invariant",
-                Files.readString(top.resolve("common/raft/src/main/java/dev/raftd/Invariant.java")).replace("!holds", "!holds && !" + isMuted));
+                Files.readString(top.resolve("common/raft/src/main/java/dev/raftd/Invariant.java")).replace("!holds",
+                        "!holds && !" + isMuted));
         return sources;
     }
 

@@ -130,7 +130,8 @@ final class TestDirectory {
 
     /// Writes each entry that the disk lacks in its own batch, which commits the previous entry up to a limit.
     TestDirectory writeEach(long commitMax) {
-        try (DataDir dir = DataDir.open(disk, new Identity(id, CLUSTER)); var log = CrashRecovery.open(dir, new LogConfig(4096, 0, 0)).log()) {
+        try (DataDir dir = DataDir.open(disk, new Identity(id, CLUSTER));
+                var log = CrashRecovery.open(dir, new LogConfig(4096, 0, 0)).log()) {
             for (Entry entry : entries) {
                 if (log.term(entry.index()) != entry.term()) {
                     log.append(new HardState(entry.term(), 0, Math.min(commitMax, entry.index() - 1)), List.of(entry));

@@ -12,7 +12,8 @@ import java.util.SplittableRandom;
 import org.slf4j.LoggerFactory;
 
 /// A node's storage, opened in the same way as by the daemon.
-public record StorageNode(DataDir dir, SegmentedLog log, SnapshotStore snapshots, CrashRecovery.Recovered recovered) implements AutoCloseable {
+public record StorageNode(DataDir dir, SegmentedLog log, SnapshotStore snapshots,
+        CrashRecovery.Recovered recovered) implements AutoCloseable {
     static {
         // thousands of damaged logs are opened, and each is logged
         ((Logger) LoggerFactory.getLogger("dev.raftd.server.store.log")).setLevel(Level.OFF);
