@@ -379,7 +379,7 @@
               <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>${jvm.short}</argument>
-                <argument>${top.dir}/raftd/dist/src/dist/Assemble.java</argument>
+                <argument>${top.dir}/raftd/dist/src/assembly/Assemble.java</argument>
                 <argument>${top.dir}</argument>
                 <argument>${dist.dir}</argument>
               </arguments>

@@ -75,7 +75,7 @@ final class DocsTest {
     @Test
     void pagesThatMessagesAndScriptsNameExist() throws IOException {
         Map<String, Path> named = new TreeMap<>();
-        for (Path file : files(".*", ".ci", "man", "raftd/dist/alerts.yml", "raftd/dist", "raftd/dist/src/dist", "common/src/main",
+        for (Path file : files(".*", ".ci", "man", "raftd/dist/alerts.yml", "raftd/dist", "raftd/dist/src/assembly", "common/src/main",
                 "raftd/src/main", "raftctl/src/main")) {
             PAGE_NAME.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).results().forEach(name -> named.put(name.group(), file));
         }
@@ -87,7 +87,7 @@ final class DocsTest {
     void linkedFilesExistAndAreInTheDistribution() throws IOException {
         List<Path> pages = pages();
         assertThat(pages).contains(TOP.resolve("README.md"), TOP.resolve("docs/operate/install.md"));
-        String assembly = Files.readString(TOP.resolve("raftd/dist/src/dist/Assemble.java"));
+        String assembly = Files.readString(TOP.resolve("raftd/dist/src/assembly/Assemble.java"));
         for (Path page : pages) {
             Matcher link = LINK.matcher(Files.readString(page));
             while (link.find()) {

@@ -18,7 +18,7 @@ final class InterruptedBuildIT {
         Path temporary = Files.createDirectory(dir.resolve("tmp"));
         Path log = dir.resolve("log");
         Process build = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin/java").toString(), "-XX:TieredStopAtLevel=1",
-                "-Djava.io.tmpdir=" + temporary, TOP.resolve("raftd/dist/src/dist/Assemble.java").toString(), TOP.toString(),
+                "-Djava.io.tmpdir=" + temporary, TOP.resolve("raftd/dist/src/assembly/Assemble.java").toString(), TOP.toString(),
                 dir.resolve("dist").toString(), "false", TOP.relativize(Dist.HOME.getParent()).toString()).redirectErrorStream(true)
                 .redirectOutput(log.toFile()).start();
         List<ProcessHandle> programs = List.of();

@@ -136,7 +136,7 @@ final class LauncherIT {
     void onlyTheOptionsOfLaterJdksAreOmitted(String program) throws Exception {
         assumeTrue(Runtime.version().feature() == 25, "JDK 25 is not installed");
 
-        assertThat(options(BuiltPackages.TOP.resolve("raftd/dist/src/dist/bin/" + program))).isNotEmpty()
+        assertThat(options(BuiltPackages.TOP.resolve("raftd/dist/bin/" + program))).isNotEmpty()
                 .filteredOn(option -> !option.equals("G1IHOP")).isSubsetOf(options(Dist.HOME.resolve("bin/" + program)));
     }
 

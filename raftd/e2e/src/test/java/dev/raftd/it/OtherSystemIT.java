@@ -40,7 +40,7 @@ final class OtherSystemIT {
         Files.move(java, java.resolveSibling("java.real"));
         assertThat(Files.writeString(java, JAVA).toFile().setExecutable(true)).isTrue();
         output(Path.of(System.getProperty("java.home"), "bin/java").toString(), "-XX:TieredStopAtLevel=1",
-                TOP.resolve("raftd/dist/src/dist/Assemble.java").toString(), TOP.toString(), dist.toString(), "true",
+                TOP.resolve("raftd/dist/src/assembly/Assemble.java").toString(), TOP.toString(), dist.toString(), "true",
                 TOP.relativize(Dist.HOME.getParent()).toString());
         assertThat(java).hasContent(JAVA);
     }

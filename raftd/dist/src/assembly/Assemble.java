@@ -271,7 +271,7 @@ final class Assemble {
 
     /// The commit of the sources, or nothing if it is unknown. It is in the launchers, so that a new commit alone changes no jar or cache.
     private String commit() throws IOException, InterruptedException {
-        var commit = Files.readString(top.resolve("raftd/dist/src/dist/commit")); // 'git archive' fills it in
+        var commit = Files.readString(top.resolve("raftd/dist/commit")); // 'git archive' fills it in
         if (Files.exists(top.resolve(".git"))) {
             var git = new ProcessBuilder("sh", "-c", "git describe --always --abbrev=12 --exclude='*' --dirty=-modified")
                     .directory(top.toFile()).redirectError(ProcessBuilder.Redirect.DISCARD).start();
@@ -293,7 +293,7 @@ final class Assemble {
     private void script(String name, UnaryOperator<String> edit) throws IOException {
         var bin = Files.createDirectories(dist.resolve("bin"));
         var fresh = bin.resolve(name + ".new");
-        Files.writeString(fresh, edit.apply(Files.readString(top.resolve("raftd/dist/src/dist/bin").resolve(name))));
+        Files.writeString(fresh, edit.apply(Files.readString(top.resolve("raftd/dist/bin").resolve(name))));
         Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rwxr-xr-x"));
         Files.move(fresh, bin.resolve(name), StandardCopyOption.ATOMIC_MOVE);
     }
@@ -325,7 +325,7 @@ final class Assemble {
         if (!found.isEmpty()) {
             return found.toString();
         }
-        var licenseTexts = top.resolve("raftd/dist/src/dist/licenses");
+        var licenseTexts = top.resolve("raftd/dist/licenses");
         for (var text : list(licenseTexts)) {
             if (library.startsWith(text.getFileName().toString().replace(".txt", ""))) {
                 return Files.readString(text);
