@@ -1,15 +1,15 @@
 package dev.raftd.lab;
 
-import dev.raftd.api.StateName;
+import dev.raftd.lab.Lab.LabEvent;
 import dev.raftd.lab.Lab.LabEvent.MessageEvent;
 import dev.raftd.lab.Lab.LabEvent.MessageFate;
 import dev.raftd.lab.Lab.LabEvent.Note;
-import dev.raftd.lab.Lab.LabEvent;
 import dev.raftd.raft.BasicStatus;
 import dev.raftd.raft.StateType;
 import dev.raftd.raftpb.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -49,7 +49,7 @@ final class LabHistory {
 
     private void compare(BasicStatus before, BasicStatus now) {
         if (before.state() != now.state() || before.term() != now.term() && now.state() != StateType.FOLLOWER) {
-            note(now.id(), StateName.displayName(now.state().toString()) + " of term " + now.term());
+            note(now.id(), now.state().name().toLowerCase(Locale.ROOT).replace('_', '-') + " of term " + now.term());
         }
         if (before.commit() != now.commit()) {
             note(now.id(), "commits " + now.commit());

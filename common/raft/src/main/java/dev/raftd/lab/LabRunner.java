@@ -2,8 +2,6 @@ package dev.raftd.lab;
 
 import dev.raftd.lab.DataDriven.FileResult;
 import dev.raftd.lab.DataFile.DataFileException;
-import dev.raftd.text.InvalidTextException;
-import dev.raftd.text.TextInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -26,10 +24,18 @@ public final class LabRunner {
         }
     }
 
+    /// Turns the bytes of a file into text.
+    public interface Decoder {
+        /// @throws IOException with a message for the user, if the bytes are not text
+        String decode(byte[] bytes, String path) throws IOException;
+    }
+
+    private final Decoder decoder;
     private final boolean rewrite;
     private final Appendable out;
 
-    private LabRunner(boolean rewrite, Appendable out) {
+    private LabRunner(Decoder decoder, boolean rewrite, Appendable out) {
+        this.decoder = decoder;
         this.rewrite = rewrite;
         this.out = out;
     }
@@ -40,8 +46,8 @@ public final class LabRunner {
     /// @param paths   files and directories
     /// @param rewrite whether to write the actual output into the files instead of comparing it
     /// @throws IOException only if `out` throws it; a file that cannot be read or written counts as failed
-    public static LabSummary run(List<Path> paths, boolean rewrite, Appendable out) throws IOException {
-        LabRunner runner = new LabRunner(rewrite, out);
+    public static LabSummary run(List<Path> paths, Decoder decoder, boolean rewrite, Appendable out) throws IOException {
+        LabRunner runner = new LabRunner(decoder, rewrite, out);
         int files = 0;
         int passed = 0;
         for (Path path : paths) {
@@ -91,7 +97,13 @@ public final class LabRunner {
     /// The message for a failed file, empty if it passes.
     private String failure(Path path) {
         try {
-            String text = TextInput.decode(Files.readAllBytes(path), path.toString());
+            byte[] bytes = Files.readAllBytes(path);
+            String text;
+            try {
+                text = decoder.decode(bytes, path.toString());
+            } catch (IOException e) {
+                return e.getMessage() + "\n";
+            }
             DataFile file = DataDriven.parse(path.toString(), text);
             if (file.blocks().isEmpty()) {
                 return path + ": the file contains no command\n";
@@ -99,7 +111,7 @@ public final class LabRunner {
             SkippedCommands.check(file, text);
             Suite suite = SuiteKind.of(file).newSuite();
             return rewrite ? rewriteFile(path, text, file, suite) : compareOutput(file, suite);
-        } catch (DataFileException | TestFailureException | InvalidTextException e) {
+        } catch (DataFileException | TestFailureException e) {
             return e.getMessage() + "\n";
         } catch (NoSuchFileException e) {
             return path + ": no such file\n";

@@ -31,7 +31,7 @@
 ///
 /// Recording never changes the node's behaviour, never blocks and does no IO. It uses only the configured clock.
 ///
-/// Threads: [FlightRecorder] runs on the node's thread, [SavedRing] on any thread; `ReadyRing` documents its own rule; everything else is
+/// Threads: [FlightRecorder] runs on the node's thread, [SavedRing] on any thread; everything else is
 /// confined to one thread.
 ///
 /// ## Decisions

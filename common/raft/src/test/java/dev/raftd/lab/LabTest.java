@@ -89,7 +89,7 @@ class LabTest {
         lab.comment("# the end");
         StringBuilder out = new StringBuilder();
         Path file = Files.writeString(dir.resolve("saved.txt"), lab.scenario());
-        assertThat(LabRunner.run(List.of(file), false, out).allPassed()).as(out.toString()).isTrue();
+        assertThat(LabRunner.run(List.of(file), ScenarioFiles.UTF_8, false, out).allPassed()).as(out.toString()).isTrue();
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.lab.LabRunner.LabSummary;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +14,8 @@ import org.junit.jupiter.api.DynamicTest;
 
 /// Creates one test for each data file.
 final class ScenarioFiles {
+    static final LabRunner.Decoder UTF_8 = (bytes, _) -> new String(bytes, StandardCharsets.UTF_8);
+
     private ScenarioFiles() {}
 
     static Stream<DynamicTest> tests(Path folder) {
@@ -27,7 +30,7 @@ final class ScenarioFiles {
 
     private static void passes(Path file) throws IOException {
         StringBuilder out = new StringBuilder();
-        LabSummary summary = LabRunner.run(List.of(file), false, out);
+        LabSummary summary = LabRunner.run(List.of(file), UTF_8, false, out);
         assertThat(summary.allPassed()).as(out.toString()).isTrue();
     }
 }

@@ -1,7 +1,8 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.lab.LabRunner.LabSummary;
 import dev.raftd.lab.LabRunner;
+import dev.raftd.lab.LabRunner.LabSummary;
+import dev.raftd.text.TextInput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ final class LabRunCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try {
-            LabSummary summary = invocation.isJson() ? json() : LabRunner.run(paths, rewrite, invocation.out().stream());
+            LabSummary summary = invocation.isJson() ? json() : LabRunner.run(paths, TextInput::decode, rewrite, invocation.out().stream());
             return summary.allPassed() ? ExitCode.OK : ExitCode.REFUSED;
         } catch (IOException e) {
             throw new UncheckedIOException("PrintStream and StringBuilder do not throw", e);
@@ -46,7 +47,7 @@ final class LabRunCommand implements Callable<Integer> {
 
     private LabSummary json() throws IOException {
         StringBuilder text = new StringBuilder();
-        LabSummary summary = LabRunner.run(paths, rewrite, text);
+        LabSummary summary = LabRunner.run(paths, TextInput::decode, rewrite, text);
         invocation.out().json(new LabReport(summary.files(), summary.passed(), summary.failed(), text.toString()));
         return summary;
     }

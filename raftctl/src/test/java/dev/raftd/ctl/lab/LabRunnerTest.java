@@ -1,7 +1,9 @@
-package dev.raftd.lab;
+package dev.raftd.ctl.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.lab.LabRunner;
+import dev.raftd.text.TextInput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,7 +29,7 @@ class LabRunnerTest {
     }
 
     private String run(boolean rewrite) throws IOException {
-        LabRunner.run(List.of(folder), rewrite, out);
+        LabRunner.run(List.of(folder), TextInput::decode, rewrite, out);
         return out.toString().replace(folder + "/", "");
     }
 
@@ -66,7 +68,7 @@ class LabRunnerTest {
         file("a.txt", "vote cfg=(1) votes=(x)\n----\n");
         file("b.txt", "hello\n----\n");
         Files.write(folder.resolve("c.txt"), "vote é".getBytes(StandardCharsets.ISO_8859_1));
-        LabRunner.run(List.of(folder.resolve("d.txt")), false, out);
+        LabRunner.run(List.of(folder.resolve("d.txt")), TextInput::decode, false, out);
         assertThat(run(false)).isEqualTo("""
                 d.txt: no such file
                 1 file, 0 passed, 1 failed

@@ -6,6 +6,7 @@ import dev.raftd.ctl.lab.Lesson.Task;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.lab.Lab;
 import dev.raftd.lab.LabRunner;
+import dev.raftd.text.TextInput;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -63,7 +64,7 @@ class LessonsTest {
     Stream<DynamicTest> lessonIsAScenarioThatPasses() {
         return LessonLanguage.lessons().stream().map(name -> DynamicTest.dynamicTest(name, () -> {
             StringBuilder text = new StringBuilder();
-            assertThat(LabRunner.run(List.of(file(name)), false, text).allPassed()).as(text.toString()).isTrue();
+            assertThat(LabRunner.run(List.of(file(name)), TextInput::decode, false, text).allPassed()).as(text.toString()).isTrue();
         }));
     }
 
