@@ -17,9 +17,14 @@
   </licenses>
 
   <modules>
-    <module>common</module>
-    <module>raftd</module>
+    <module>common/raft</module>
+    <module>common/api</module>
+    <module>raftd/disk</module>
+    <module>raftd/server</module>
+    <module>raftd/simulation</module>
     <module>raftctl</module>
+    <module>raftd/dist</module>
+    <module>raftd/e2e</module>
   </modules>
 
   <properties>
@@ -115,8 +120,16 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency><groupId>dev.raftd</groupId><artifactId>raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.raftd</groupId><artifactId>common</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.raftd</groupId><artifactId>raftd-disk</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.raftd</groupId><artifactId>raftd</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.raftd</groupId><artifactId>raftd-sim</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.raftd</groupId><artifactId>raftctl</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.raftd</groupId><artifactId>raftd-dist</artifactId><version>${project.version}</version><type>pom</type></dependency>
+      <dependency><groupId>dev.raftd</groupId><artifactId>common</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.raftd</groupId><artifactId>raftd</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.raftd</groupId><artifactId>raftctl</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
@@ -181,6 +194,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version>
           <configuration><outputDirectory>${output.dir}</outputDirectory></configuration>
+          <executions><execution>
+            <!-- A module binds this to a phase if other modules use its fixtures. Maven resolves the jar even if it skips the tests. -->
+            <id>fixtures</id><phase>none</phase>
+            <goals><goal>test-jar</goal></goals>
+            <configuration><skip>false</skip><excludes><exclude>releases/**</exclude></excludes></configuration>
+          </execution></executions>
         </plugin>
         <plugin>
           <!-- copies the jars that the manifests of raftd and raftctl refer to -->
@@ -213,15 +232,8 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
           <configuration>
-            <fork>true</fork>
-            <executable>${java.home}/bin/javac</executable>
             <proc>none</proc>
             <parameters>true</parameters>
-            <compilerArgs>
-              <arg>-J${jvm.short}</arg>
-              <!-- javac would start with a heap of 8 MiB. -->
-              <arg>-J-Xms256m</arg>
-            </compilerArgs>
           </configuration>
           <executions>
             <!-- JMH's annotation processor generates the code that runs the benchmarks; the profiles 'bench' and 'lint' turn it on -->
@@ -333,6 +345,7 @@
             <outputFormat>json</outputFormat>
             <outputName>libraries.cdx</outputName>
             <skipAttach>true</skipAttach>
+            <excludeArtifactId><id>raftd-dist</id><id>raftd-e2e</id></excludeArtifactId>
           </configuration>
         </execution></executions>
       </plugin>
@@ -342,7 +355,7 @@
           <!-- the index of clean files does not detect changes of eclipse.xml -->
           <upToDateChecking><enabled>false</enabled></upToDateChecking>
           <java>
-            <includes><include>src/*/java/**/*.java</include><include>src/dist/*.java</include></includes>
+            <includes><include>src/*/java/**/*.java</include><include>src/assembly/*.java</include></includes>
             <eclipse><file>${top.dir}/.mvn/format/eclipse.xml</file></eclipse>
             <removeUnusedImports/>
             <trimTrailingWhitespace/>
@@ -351,9 +364,9 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><inherited>false</inherited>
         <executions>
-          <execution><id>lib</id><phase>none</phase><inherited>false</inherited></execution>
+          <execution><id>lib</id><phase>none</phase></execution>
           <execution>
             <!-- Assemble.java compiles picocli again, so that the programs start faster -->
             <id>sources</id><phase>prepare-package</phase>
@@ -371,7 +384,7 @@
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Links the runtime on the processor that javac leaves idle. If that fails, raftctl's step 'assemble' reports why. -->
+            <!-- Links the runtime on the processor that javac leaves idle. If that fails, the step 'assemble' of raftd/dist reports why. -->
             <id>prepare-distribution</id><phase>package</phase><inherited>false</inherited>
             <goals><goal>exec</goal></goals>
             <configuration>
@@ -402,21 +415,26 @@
       <activation><file><exists>src/main/java</exists></file></activation>
       <build><plugins><plugin>
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>announce-compile</id><phase>initialize</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration><executable>echo</executable><commandlineArgs>Building ${project.artifactId}</commandlineArgs></configuration>
-          </execution>
-          <execution>
-            <id>announce-tests</id><phase>generate-test-sources</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration>
-              <skip>${maven.test.skip}</skip>
-              <executable>echo</executable><commandlineArgs>Testing ${project.artifactId}</commandlineArgs>
-            </configuration>
-          </execution>
-        </executions>
+        <executions><execution>
+          <id>announce-compile</id><phase>initialize</phase>
+          <goals><goal>exec</goal></goals>
+          <configuration><executable>echo</executable><commandlineArgs>Building ${project.artifactId}</commandlineArgs></configuration>
+        </execution></executions>
+      </plugin></plugins></build>
+    </profile>
+    <profile>
+      <id>test-progress</id>
+      <activation><file><exists>src/test/java</exists></file></activation>
+      <build><plugins><plugin>
+        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+        <executions><execution>
+          <id>announce-tests</id><phase>generate-test-sources</phase>
+          <goals><goal>exec</goal></goals>
+          <configuration>
+            <skip>${maven.test.skip}</skip>
+            <executable>echo</executable><commandlineArgs>Testing ${project.artifactId}</commandlineArgs>
+          </configuration>
+        </execution></executions>
       </plugin></plugins></build>
     </profile>
     <profile>
@@ -438,7 +456,14 @@
       </properties>
       <build><plugins><plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-        <configuration><testIncludes><testInclude>**/${quick.test}.java</testInclude></testIncludes></configuration>
+        <executions><execution>
+          <id>default-testCompile</id>
+          <configuration>
+            <testIncludes><testInclude>**/${quick.test}.java</testInclude></testIncludes>
+            <!-- javac compiles the fixtures that the test uses, in whichever module they are. -->
+            <compilerArgs><arg>--source-path</arg><arg>${quick.sources}</arg></compilerArgs>
+          </configuration>
+        </execution></executions>
       </plugin></plugins></build>
     </profile>
     <profile>
@@ -470,12 +495,12 @@
           <executions><execution><id>format</id><phase>validate</phase><goals><goal>check</goal></goals></execution></executions>
         </plugin>
         <plugin>
-          <!-- Programs that the build runs from their source are also compiled with the tests, so that Error Prone checks them. -->
+          <!-- Programs that run from their source are also compiled with the tests, so that Error Prone checks them. -->
           <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.9.1</version>
           <executions><execution>
             <id>build-programs</id>
             <goals><goal>add-test-source</goal></goals>
-            <configuration><sources><source>src/build/java</source><source>src/dist</source></sources></configuration>
+            <configuration><sources><source>src/build/java</source><source>src/assembly</source><source>src/example/java</source></sources></configuration>
           </execution></executions>
         </plugin>
         <plugin>
@@ -494,9 +519,15 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
           <configuration>
+            <!-- Error Prone needs javac's internals, which only a JVM of its own opens. -->
+            <fork>true</fork>
+            <executable>${java.home}/bin/javac</executable>
             <showWarnings>true</showWarnings>
             <failOnWarning>true</failOnWarning>
-            <compilerArgs combine.children="append">
+            <compilerArgs>
+              <arg>-J${jvm.short}</arg>
+              <!-- javac would start with a heap of 8 MiB. -->
+              <arg>-J-Xms256m</arg>
               <!-- Disabled warnings: processing, because no annotation processor handles our annotations; classfile, because libraries use
                    optional annotations; path, because raftd.jar's manifest refers to jars that are next to it only in the distribution;
                    serial and fallthrough, because the classes that protoc generates cause them (Error Prone finds a fall-through in ours) -->

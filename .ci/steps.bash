@@ -21,13 +21,15 @@ step() {
 # run_tests DIRECTORY COMMAND...: moves Maven's reports to the directory, because the next step may run the same classes.
 # Fails unless a test passed, and none failed or was skipped.
 run_tests() {
-    local kept=$1 status=0 dir
+    local kept=$1 status=0 dir module
     shift
-    rm -rf -- "$kept" ./*/target/{surefire,failsafe}-reports
+    rm -rf -- "$kept" {raftctl,*/*}/target/{surefire,failsafe}-reports
     "$@" || status=1
-    for dir in */target/{surefire,failsafe}-reports; do
-        mkdir -p "$kept/${dir%%/*}"
-        mv -- "$dir" "$kept/${dir%%/*}"
+    for dir in {raftctl,*/*}/target/{surefire,failsafe}-reports; do
+        [[ -d $dir ]] || continue
+        module=${dir%/target/*}
+        mkdir -p "$kept/${module##*/}"
+        mv -- "$dir" "$kept/${module##*/}"
     done
     local files=("$kept"/*/*/TEST-*.xml)
     report_files+=("${files[@]}")

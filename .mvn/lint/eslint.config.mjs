@@ -3,7 +3,7 @@
 import js from '@eslint/js';
 import globals from 'globals';
 
-const PAGE = '*/src/main/resources/**';
+const PAGE = 'raftd/server/src/main/resources/**';
 
 export default [
     js.configs.recommended,

@@ -6,17 +6,16 @@
     <groupId>dev.raftd</groupId>
     <artifactId>raftd-parent</artifactId>
     <version>0.7.0</version>
+    <relativePath>../..</relativePath>
   </parent>
 
-  <artifactId>common</artifactId>
-  <description>The Raft core, its lab, and the types raftd and raftctl share</description>
+  <artifactId>raft</artifactId>
+  <description>The Raft library: a core like etcd's, its flight recorder and its lab</description>
 
   <dependencies>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <!-- only for dev.raftd.tls -->
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><optional>true</optional></dependency>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId></dependency>
+    <!-- Only the compiler needs these annotations. -->
+    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
   </dependencies>
 
@@ -60,10 +59,10 @@
 
   <profiles>
     <profile>
-      <!-- mvn -q -DskipTests test -pl common -Dbench.common=REGEX runs the JMH benchmarks whose names match -->
+      <!-- mvn -q -DskipTests test -pl common/raft -Dbench.raft=REGEX runs the JMH benchmarks whose names match -->
       <id>bench</id>
-      <activation><property><name>bench.common</name></property></activation>
-      <properties><bench>${bench.common}</bench><maven.test.skip>false</maven.test.skip><jmh.proc>full</jmh.proc></properties>
+      <activation><property><name>bench.raft</name></property></activation>
+      <properties><bench>${bench.raft}</bench><maven.test.skip>false</maven.test.skip><jmh.proc>full</jmh.proc></properties>
       <dependencies><dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId></dependency></dependencies>
       <build><plugins><plugin>
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>

@@ -6,6 +6,7 @@
     <groupId>dev.raftd</groupId>
     <artifactId>raftd-parent</artifactId>
     <version>0.7.0</version>
+    <relativePath>../..</relativePath>
   </parent>
 
   <artifactId>raftd</artifactId>
@@ -13,6 +14,7 @@
 
   <dependencies>
     <dependency><groupId>dev.raftd</groupId><artifactId>common</artifactId></dependency>
+    <dependency><groupId>dev.raftd</groupId><artifactId>raftd-disk</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>
     <dependency><groupId>com.squareup.okhttp3</groupId><artifactId>okhttp-jvm</artifactId></dependency>
@@ -30,7 +32,9 @@
     <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId></dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
+    <dependency><groupId>dev.raftd</groupId><artifactId>common</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId></dependency>
+    <dependency><groupId>com.squareup.okhttp3</groupId><artifactId>mockwebserver3</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
@@ -57,34 +61,26 @@
         <executions>
           <execution>
             <id>default-jar</id>
-            <configuration>
-              <excludes><exclude>dev/raftd/simulation/**</exclude><exclude>dev/raftd/simulation/check/**</exclude></excludes>
-              <archive>
-                <manifest>
-                  <addClasspath>true</addClasspath>
-                  <mainClass>dev.raftd.server.start.command.Main</mainClass>
-                  <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
-                </manifest>
-                <manifestEntries><Class-Path>raftd-sim.jar</Class-Path></manifestEntries>
-              </archive>
-            </configuration>
+            <configuration><archive>
+              <manifest>
+                <addClasspath>true</addClasspath>
+                <mainClass>dev.raftd.server.start.command.Main</mainClass>
+                <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+              </manifest>
+              <!-- 'raftd simulate' finds it there. -->
+              <manifestEntries><Class-Path>raftd-sim.jar</Class-Path></manifestEntries>
+            </archive></configuration>
           </execution>
-          <execution>
-            <!-- Not a module: the simulation needs the daemon, and the daemon's tests need the simulated disk. -->
-            <id>simulation</id><goals><goal>jar</goal></goals>
-            <configuration>
-              <classifier>sim</classifier>
-              <includes><include>dev/raftd/simulation/**</include><include>dev/raftd/simulation/check/**</include></includes>
-            </configuration>
-          </execution>
+          <execution><id>fixtures</id><phase>package</phase></execution>
         </executions>
       </plugin>
+      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId></plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- mvn -q -DskipTests test -pl raftd -am -Dbench.raftd=REGEX runs the JMH benchmarks whose names match -->
+      <!-- mvn -q -DskipTests test -pl raftd/server -am -Dbench.raftd=REGEX runs the JMH benchmarks whose names match -->
       <id>bench</id>
       <activation><property><name>bench.raftd</name></property></activation>
       <properties><bench>${bench.raftd}</bench><maven.test.skip>false</maven.test.skip><jmh.proc>full</jmh.proc></properties>

@@ -51,7 +51,10 @@ final class Assemble {
     private static final String MAPPED = "-XX:ArchiveRelocationMode=0";
     /// Otherwise picocli looks for classes of Groovy and JDBC, and the search for a missing class opens every jar.
     private static final String PICOCLI = "-Dpicocli.disable.closures=true '-Dpicocli.converters.excludes=java.sql.*'";
-    private static final List<String> OWN = List.of("common", "raftd", "raftd-sim", "raftctl");
+    private static final List<String> OWN = List.of("raft", "common", "raftd-disk", "raftd", "raftd-sim", "raftctl");
+    /// The files that the manual links outside of docs/, and their places in the distribution, which users configure in their monitoring.
+    private static final Map<String, String> MONITORING = Map.of("raftd/dist/alerts.yml", "raftd/alerts.yml",
+            "raftd/dist/grafana-dashboard.json", "raftd/deploy/grafana-dashboard.json");
 
     private final Path top;
     private final Path dist;
@@ -90,8 +93,8 @@ final class Assemble {
     }
 
     private void run(boolean skipAot, String output) throws IOException, InterruptedException {
-        var raftd = program("raftd", output);
-        var raftctl = program("raftctl", output);
+        var raftd = program("raftd", "raftd/server", output);
+        var raftctl = program("raftctl", "raftctl", output);
         var options = runtime.options();
         var crossJdk = System.getProperty("cross.jdk", "");
         if (!crossJdk.isEmpty()) {
@@ -119,13 +122,15 @@ final class Assemble {
         documents();
     }
 
-    private Program program(String name, String output) throws IOException {
-        var target = top.resolve(name).resolve(output);
+    private Program program(String name, String module, String output) throws IOException {
+        var target = top.resolve(module).resolve(output);
         var jar = target.resolve(name + ".jar");
         var jars = new TreeMap<String, Path>();
         jars.put(name + ".jar", jar);
         for (var file : classPath(jar)) {
-            jars.put(file, file.startsWith(name + "-") ? target.resolve(file) : unsigned(recompiled(target.resolve("lib").resolve(file))));
+            jars.put(file, file.equals("raftd-sim.jar")
+                    ? top.resolve("raftd/simulation").resolve(output).resolve(file)
+                    : unsigned(recompiled(target.resolve("lib").resolve(file))));
         }
         return new Program(name, jars, name + "-" + hash(jars) + ".aot");
     }
@@ -261,7 +266,7 @@ final class Assemble {
                     if (!runtime.canLoad(entry.getName())) {
                         continue;
                     }
-                    var unpacked = top.resolve("raftctl/target").resolve(Path.of(entry.getName()).getFileName());
+                    var unpacked = top.resolve("target").resolve(Path.of(entry.getName()).getFileName());
                     Files.copy(file.getInputStream(entry), unpacked, StandardCopyOption.REPLACE_EXISTING);
                     replace(unpacked, directory.resolve(unpacked.getFileName()));
                 }
@@ -339,14 +344,24 @@ final class Assemble {
 
     private void documents() throws IOException {
         for (var name : List.of("LICENSE", "README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md",
-                "common/README.md", "raftd/dist/alerts.yml", "raftd/dist/grafana-dashboard.json", "docs/images/page.png")) {
-            Files.createDirectories(dist.resolve(name).getParent());
-            replace(top.resolve(name), dist.resolve(name));
+                "common/README.md", "raftd/dist/alerts.yml", "raftd/dist/grafana-dashboard.json")) {
+            var target = dist.resolve(MONITORING.getOrDefault(name, name));
+            Files.createDirectories(target.getParent());
+            replace(top.resolve(name), target);
         }
         for (var name : List.of("docs", "man", "completions")) {
             delete(dist.resolve(name));
             if (Files.isDirectory(top.resolve(name))) {
                 copy(top.resolve(name), dist.resolve(name));
+            }
+        }
+        try (var files = Files.walk(dist.resolve("docs"))) {
+            for (var page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
+                var text = Files.readString(page);
+                for (var place : MONITORING.entrySet()) {
+                    text = text.replace("/" + place.getKey() + ")", "/" + place.getValue() + ")");
+                }
+                Files.writeString(page, text);
             }
         }
     }

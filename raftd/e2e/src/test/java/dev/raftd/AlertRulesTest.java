@@ -45,7 +45,7 @@ class AlertRulesTest {
     @Test
     void eachMetricIsExported() throws IOException {
         Set<String> exported = new TreeSet<>();
-        try (Stream<Path> sources = Files.walk(TOP.resolve("raftd/src/main/java"))) {
+        try (Stream<Path> sources = Files.walk(TOP.resolve("raftd/server/src/main/java"))) {
             for (Path source : sources.filter(f -> f.toString().endsWith("Metrics.java") || f.endsWith("SyncTimes.java")).toList()) {
                 REGISTERED.matcher(Files.readString(source)).results().map(r -> r.group(1)).forEach(exported::add);
             }

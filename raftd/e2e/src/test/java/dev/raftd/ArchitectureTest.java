@@ -13,7 +13,9 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaConstructor;
+import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
@@ -39,19 +41,29 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 
-/// Defines which packages may use which. A new dependency is a design decision: describe it in ARCHITECTURE.md, with the reason.
-@AnalyzeClasses(packages = "dev.raftd", importOptions = DoNotIncludeTests.class)
+/// The rules about dependencies that neither the modules nor `LayersTest` enforce. A new dependency is a design decision: describe it in
+/// ARCHITECTURE.md, with the reason.
+@AnalyzeClasses(packages = "dev.raftd", importOptions = {DoNotIncludeTests.class, ArchitectureTest.DoNotIncludeFixtures.class})
 @ArchTag("full")
 @ArchTag("gate")
 final class ArchitectureTest {
     private static final String CORE = "dev.raftd.raft";
     private static final String SERVER = "dev.raftd.server";
-    private static final String CTL = "dev.raftd.ctl";
-    private static final String GATE = SERVER + ".gate";
-    /// The packages that turn requests into calls of the gate.
-    private static final String[] FRONT = {SERVER + ".http", SERVER + ".grpc", SERVER + ".rest", SERVER + ".admin", SERVER + ".etcd"};
+    private static final String SIMULATION = "dev.raftd.simulation";
+    private static final String GATE = SERVER + ".access.gate";
+    private static final DescribedPredicate<JavaClass> DAEMON = resideInAnyPackage(SERVER + "..", SIMULATION + "..");
+    /// What runs on the raft loop.
+    private static final DescribedPredicate<JavaClass> REPLICA = resideInAPackage(SERVER + ".replica..")
+            .and(DescribedPredicate.not(resideInAnyPackage(SERVER + ".replica.statecheck", SERVER + ".replica.watch")));
     /// These have the same fields as etcd's structs. Callers use their builders.
     private static final List<String> ETCD_RECORDS = List.of("Config", "Message");
+
+    static final class DoNotIncludeFixtures implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("-tests.jar") && !location.contains("/quick/test-classes/");
+        }
+    }
 
     @ArchTest
     static final ArchRule noCycles = slices().matching("dev.raftd.(**)").should().beFreeOfCycles()
@@ -78,10 +90,6 @@ final class ArchitectureTest {
             "dev.raftd.quorum", "dev.raftd.raftpb").because("the core is a library without I/O that can be used by itself");
 
     @ArchTest
-    static final ArchRule backupReaderDoesNotUseTheDaemon = onlyDependOn("dev.raftd.backup", "dev.raftd.backup", "dev.raftd.raftpb",
-            "java.util.zip").because("raftctl verifies backups and does not contain the daemon");
-
-    @ArchTest
     static final ArchRule diagnosisIsPure = onlyDependOn("dev.raftd.why", "dev.raftd.why", "dev.raftd.api", "dev.raftd.condition",
             "dev.raftd.quorum",
             "com.fasterxml.jackson.annotation").because("the same evidence must give the same diagnosis");
@@ -91,14 +99,9 @@ final class ArchitectureTest {
             .because("raftd and raftctl must merge the same timestamps into the same timeline");
 
     @ArchTest
-    static final ArchRule recoveryNeedsNoRunningMember = noClasses().that(resideInAPackage(SERVER + ".recovery"))
-            .should().dependOnClassesThat(resideInAnyPackage(SERVER, SERVER + ".replica", SERVER + ".http", SERVER + ".transport"))
-            .because("it reads the data directories of stopped members");
-
-    @ArchTest
     static final ArchRule coreIsDeterministic = noClasses()
             .that(resideInAnyPackage("dev.raftd.raftpb", "dev.raftd.quorum", "dev.raftd.tracker", "dev.raftd.confchange", CORE,
-                    SERVER + ".kv", SERVER + ".mvcc", SERVER + ".legacy"))
+                    SERVER + ".store.kv..", SERVER + ".store.mvcc", SERVER + ".store.legacy"))
             .should().dependOnClassesThat(resideInAnyPackage("java.util.concurrent..", "java.nio.file..", "java.nio.channels..",
                     "java.net..", "java.time..", "java.util.logging..", "java.util.random..", "org.slf4j.."))
             .orShould().dependOnClassesThat().haveFullyQualifiedName("java.util.Random")
@@ -111,29 +114,32 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule coreUsesNoHashMaps = noClasses()
             .that(resideInAnyPackage("dev.raftd.raftpb", "dev.raftd.quorum", "dev.raftd.tracker", "dev.raftd.confchange", CORE,
-                    SERVER + ".kv", SERVER + ".mvcc", SERVER + ".legacy"))
+                    SERVER + ".store.kv..", SERVER + ".store.mvcc", SERVER + ".store.legacy"))
             .should().dependOnClassesThat().haveFullyQualifiedName("java.util.HashMap")
             .orShould().dependOnClassesThat().haveFullyQualifiedName("java.util.HashSet")
             .because("the output must not depend on the iteration order of a hash map");
 
     @ArchTest
-    static final ArchRule storageEngineIsPure = onlyDependOn(SERVER + ".mvcc", SERVER + ".mvcc", "dev.raftd.api", "org.pcollections..",
+    static final ArchRule storageEngineIsPure = onlyDependOn(SERVER + ".store.mvcc", SERVER + ".store.mvcc", "dev.raftd.api",
+            "org.pcollections..",
             "java.util.zip")
             .because("the simulation runs the same storage engine as production");
 
     @ArchTest
-    static final ArchRule storeIsPure = onlyDependOn(SERVER + ".kv", SERVER + ".kv", SERVER + ".mvcc", SERVER + ".legacy", CORE,
+    static final ArchRule storeIsPure = onlyDependOn(SERVER + ".store.kv..", SERVER + ".store.kv..", SERVER + ".store.mvcc",
+            SERVER + ".store.legacy", CORE,
             "dev.raftd.raftpb",
             "dev.raftd.api", "dev.raftd.confchange",
             "com.google.protobuf..", "org.pcollections..").because("all members must compute the same store from the same log");
 
     @ArchTest
-    static final ArchRule checksArePure = onlyDependOn(SERVER + ".check", SERVER + ".check", SERVER + ".kv", "dev.raftd.raftpb",
+    static final ArchRule checksArePure = onlyDependOn(SIMULATION + ".check", SIMULATION + ".check", SERVER + ".store.kv..",
+            "dev.raftd.raftpb",
             "dev.raftd.api").because("the result must depend only on the history");
 
     @ArchTest
     static final ArchRule onlyRealDiskAccessesFiles = noClasses()
-            .that(resideInAPackage(SERVER + "..")).and()
+            .that(DAEMON).and()
             .haveNameNotMatching(".*\\.(RealDisk|DirectoryTarget|RotatingLog)(\\$.*)?")
             .should().dependOnClassesThat().haveFullyQualifiedName("java.nio.file.Files")
             .orShould().dependOnClassesThat().haveFullyQualifiedName("java.nio.channels.FileChannel")
@@ -167,35 +173,34 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule onlyThePortsUseNetty = noClasses()
-            .that(resideInAPackage(SERVER + "..").and(DescribedPredicate.not(resideInAnyPackage(SERVER + ".net", SERVER + ".http",
-                    SERVER + ".grpc", SERVER + ".rest", SERVER + ".admin", SERVER + ".transport"))))
+            .that(DAEMON.and(DescribedPredicate.not(resideInAnyPackage(SERVER + ".network.net", SERVER + ".protocol.http",
+                    SERVER + ".protocol.grpc", SERVER + ".protocol.rest", SERVER + ".protocol.admin", SERVER + ".network.transport.."))))
             .should().dependOnClassesThat(resideInAPackage("io.netty.."))
             .because("the rest of the daemon must run in a single thread with simulated time");
 
     @ArchTest
     static final ArchRule onlyTheTransportConnects = noClasses()
-            .that(resideInAPackage(SERVER + "..")).and().resideOutsideOfPackage(SERVER + ".transport").and()
+            .that(DAEMON).and().resideOutsideOfPackage(SERVER + ".network.transport..").and()
             .haveNameNotMatching(".*\\.(S3Connection|SourceChannel)(\\$.*)?")
             .should().dependOnClassesThat(resideInAnyPackage("okhttp3..", "okio..", "java.net.http.."))
             .because("connections to peers must come from the dialer");
 
     @ArchTest
     static final ArchRule onlyTheDialerOpensSockets = noClasses()
-            .that(resideInAPackage(SERVER + "..")).and().doNotHaveSimpleName("PeerDialer").and().doNotHaveSimpleName("Listeners")
+            .that(DAEMON).and().doNotHaveSimpleName("PeerDialer").and().doNotHaveSimpleName("Listeners")
             .should().callMethod(SocketChannel.class, "open").orShould().callMethod(SocketChannel.class, "open", SocketAddress.class)
             .orShould().callConstructor(Socket.class, String.class, int.class)
             .because("every connection to a peer must be secured in the same way");
 
     @ArchTest
     static final ArchRule onlyTheGateUsesTheRequestsAndTheWatches = noClasses()
-            .that(resideInAPackage(SERVER + ".(*)")
-                    .and(DescribedPredicate.not(resideInAnyPackage(GATE, SERVER + ".replica", SERVER + ".watch", SERVER + ".sim"))))
+            .that(resideInAPackage(SERVER + "..")).and().resideOutsideOfPackages(SERVER + ".start", GATE, SERVER + ".replica..")
             .should().dependOnClassesThat().belongToAnyOf(Requests.class, Watches.class)
             .because("the caller and the limits of every request must be checked in one place");
 
     @ArchTest
-    static final ArchRule onlyTheGateAndTheUpkeepUseTheReplica = noClasses().that(resideInAPackage(SERVER + ".(*)")).and()
-            .resideOutsideOfPackages(GATE, SERVER + ".replica", SERVER + ".watch", SERVER + ".sim", SERVER + ".upkeep")
+    static final ArchRule onlyTheGateAndTheUpkeepUseTheReplica = noClasses().that(resideInAPackage(SERVER + "..")).and()
+            .resideOutsideOfPackages(SERVER + ".start", GATE, SERVER + ".replica..", SERVER + ".start.upkeep")
             .should().dependOnClassesThat().areAssignableTo(Replica.class)
             .because("code that serves a client must pass the gate");
 
@@ -207,35 +212,21 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule onlyTheCommandsKnowTheDialect = noClasses().that()
-            .resideOutsideOfPackages(SERVER + ".settings", SERVER + ".command")
+            .resideOutsideOfPackages(SERVER + ".start.settings", SERVER + ".start.command")
             .should().dependOnClassesThat().belongToAnyOf(Dialect.class, Sources.class)
             .because("the same configuration must give the same member, whichever command read it");
 
     @ArchTest
-    static final ArchRule theGateDoesNotKnowTheProtocols = noClasses()
-            .that(resideInAnyPackage(GATE, SERVER + ".net", SERVER + ".transport"))
-            .should().dependOnClassesThat(resideInAnyPackage(FRONT))
-            .because("all protocols must be subject to the same rules");
-
-    @ArchTest
     static final ArchRule onlyThePlanDividesTheHeap = noClasses()
-            .that(resideInAPackage(SERVER + "..")).and().resideOutsideOfPackages(SERVER + ".memory", SERVER + ".process")
+            .that(DAEMON).and().resideOutsideOfPackages(SERVER + ".base.memory", SERVER + ".start.process")
             .should().callMethod(Runtime.class, "maxMemory")
             .because("the sum of all limits must fit into the heap");
 
     @ArchTest
-    static final ArchRule storageDoesNotUseTheReplica = noClasses().that(resideInAnyPackage(SERVER + ".storage", SERVER + ".kv"))
-            .should().dependOnClassesThat(resideInAnyPackage(SERVER, SERVER + ".replica", SERVER + ".http", SERVER + ".transport"))
-            .because("the replica is built on the storage and the store");
-
-    @ArchTest
-    static final ArchRule replicaDoesNotUseHttpOrTransport = noClasses().that(resideInAPackage(SERVER + ".replica"))
-            .should().dependOnClassesThat(resideInAnyPackage(SERVER, SERVER + ".http", SERVER + ".transport"))
-            .because("transport and HTTP connect to its interfaces");
-
-    @ArchTest
-    static final ArchRule membershipRulesArePure = onlyDependOn(SERVER + ".membership", SERVER + ".membership", SERVER + ".reply",
-            SERVER + ".kv", CORE, "dev.raftd.confchange", "dev.raftd.tracker", "dev.raftd.quorum", "dev.raftd.raftpb", "dev.raftd.api",
+    static final ArchRule membershipRulesArePure = onlyDependOn(SERVER + ".replica.membership", SERVER + ".replica.membership",
+            SERVER + ".store.members", SERVER + ".base.reply",
+            SERVER + ".store.kv..", CORE, "dev.raftd.confchange", "dev.raftd.tracker", "dev.raftd.quorum", "dev.raftd.raftpb",
+            "dev.raftd.api",
             "dev.raftd.why")
             .because("the decision depends only on the leader's state, not on a clock, disk or network");
 
@@ -248,44 +239,33 @@ final class ArchitectureTest {
             .because("the same facts must give the same start, in the daemon and in the simulation");
 
     @ArchTest
-    static final ArchRule theDriverOfACopyHasNoIo = onlyDependOn(SERVER + ".follow", SERVER + ".follow", SERVER + ".kv", SERVER + ".mvcc",
-            SERVER + ".reply", SERVER + ".task", "dev.raftd.api", "java.util.concurrent..", "org.slf4j")
+    static final ArchRule theDriverOfACopyHasNoIo = onlyDependOn(SERVER + ".lifecycle.follow", SERVER + ".lifecycle.follow",
+            SERVER + ".store.kv..", SERVER + ".store.mvcc",
+            SERVER + ".base.reply", SERVER + ".base.task", "dev.raftd.api", "java.util.concurrent..", "org.slf4j")
             .because("it decides when a copy stops and takes over, so the simulation must run it");
 
     @ArchTest
-    static final ArchRule inspectionDoesNotUseTheReplica = noClasses()
-            .that(resideInAnyPackage(SERVER + ".inspect", SERVER + ".membership", SERVER + ".reply"))
-            .should().dependOnClassesThat(resideInAnyPackage(SERVER, SERVER + ".replica", SERVER + ".http", SERVER + ".transport"))
-            .because("the replica uses these packages");
-
-    @ArchTest
-    static final ArchRule transportDoesNotUseHttpOrStorage = noClasses().that(resideInAPackage(SERVER + ".transport"))
-            .should().dependOnClassesThat(resideInAnyPackage(SERVER + ".http", SERVER + ".storage", SERVER))
+    static final ArchRule transportDoesNotUseTheLog = noClasses().that(resideInAPackage(SERVER + ".network.transport.."))
+            .should().dependOnClassesThat(resideInAnyPackage(SERVER + ".store.log..", SERVER + ".base.disk"))
             .because("it reaches the member's state only through the replica's interface");
 
     @ArchTest
-    static final ArchRule simulationReplacesTheServer = noClasses().that(resideInAPackage(SERVER + ".sim"))
-            .should().dependOnClassesThat(resideInAnyPackage(SERVER, SERVER + ".http"))
+    static final ArchRule simulationReplacesTheServer = noClasses().that(resideInAPackage(SIMULATION + ".."))
+            .should().dependOnClassesThat(resideInAnyPackage(SERVER + ".start", SERVER + ".protocol.http"))
             .because("it runs the real replica and simulates threads, sockets and clients itself");
 
     @ArchTest
-    static final ArchRule onlyTheCommandUsesTheSimulation = noClasses()
-            .that(resideInAPackage("dev.raftd..").and(DescribedPredicate.not(resideInAnyPackage(SERVER + ".command", SERVER + ".sim"))))
-            .should().dependOnClassesThat(resideInAPackage(SERVER + ".sim"))
-            .because("production code must not depend on the simulation");
-
-    @ArchTest
     static final ArchRule daemonCommandsHaveNoLoggerConstants = noFields().that().areDeclaredInClassesThat()
-            .resideInAPackage(SERVER + ".command")
+            .resideInAPackage(SERVER + ".start.command")
             .should().haveRawType(Logger.class)
             .because("each command loads the classes of all commands, and the first logger starts Logback, which slows down --version");
 
     @ArchTest
     static final ArchRule simulatedCodeReadsNoClock = noClasses()
-            .that(resideInAnyPackage("dev.raftd.node", "dev.raftd.recording", SERVER + ".storage", SERVER + ".replica",
-                    SERVER + ".membership", SERVER + ".inspect", SERVER + ".journey",
-                    SERVER + ".incarnation", SERVER + ".follow", SERVER + ".task", SERVER + ".check", SERVER + ".sim"))
-            .and().haveNameNotMatching(".*\\.ReplicaThreads(\\$.*)?")
+            .that(resideInAnyPackage("dev.raftd.node", "dev.raftd.recording", SERVER + ".store..", SERVER + ".base.disk",
+                    SERVER + ".insight.inspect", SERVER + ".insight.journey",
+                    SERVER + ".lifecycle.incarnation", SERVER + ".lifecycle.follow", SERVER + ".base.task", SIMULATION + "..").or(REPLICA))
+            .and().haveNameNotMatching(".*\\.(ReplicaThreads|SimulationRunner)(\\$.*)?")
             .should().callMethod(System.class, "nanoTime")
             .orShould().callMethod(System.class, "currentTimeMillis")
             .orShould().callMethod(Math.class, "random")
@@ -305,14 +285,8 @@ final class ArchitectureTest {
             .because("the default locale may use other digits, which would break file names, checksums and handshakes");
 
     @ArchTest
-    static final ArchRule commandLineDoesNotUseTheDaemon = noClasses().that(resideInAPackage(CTL + ".."))
-            .should().dependOnClassesThat(resideInAPackage(SERVER + ".."))
-            .because("they share only the API");
-
-    @ArchTest
-    static final ArchRule coreDoesNotParseCommandsOrJson = noClasses().that(resideInAnyPackage("dev.raftd.raftpb", "dev.raftd.quorum",
-            "dev.raftd.tracker", "dev.raftd.confchange", CORE, "dev.raftd.node", "dev.raftd.recording", "dev.raftd.lab",
-            SERVER + ".replica", SERVER + ".storage", SERVER + ".kv"))
+    static final ArchRule theReplicaAndTheStoreDoNotParseCommandsOrJson = noClasses()
+            .that(resideInAnyPackage(SERVER + ".store..", SERVER + ".base.disk").or(REPLICA))
             .should().dependOnClassesThat(resideInAnyPackage("picocli..", "org.jline..", "com.fasterxml.jackson.databind.."))
             .because("only the outer packages parse commands and JSON");
 

@@ -30,14 +30,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Every `if`, `else` and loop has braces, which the formatter cannot add. javac's parser checks that ten times as fast as Checkstyle.
 final class BracesTest {
-    private static final Path TOP = Path.of(System.getProperty("top.dir"));
-
     @Test
     @Tag("full")
     @Tag("gate")
     void allSourcesHaveBraces() throws IOException {
-        for (String module : List.of("common", "raftd", "raftctl")) {
-            assertThat(linesWithoutBraces(TOP.resolve(module).resolve("src"))).isEmpty();
+        for (Path sources : Modules.directories("src")) {
+            assertThat(linesWithoutBraces(sources)).isEmpty();
         }
     }
 

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 /// Checks the documents against the files and packages that they mention.
 final class DocsTest {
     private static final Path TOP = Path.of(System.getProperty("top.dir"));
-    /// A package's line in ARCHITECTURE.md starts with its name in code quotes: "- `dev.raftd.raft` ...".
-    private static final Pattern PACKAGE_LINE = Pattern.compile("(?m)^ *- `(dev\\.raftd[a-z.]*)`");
+    /// Packages in the tree of ARCHITECTURE.md: `dev.raftd.server.store.{kv log}`.
+    private static final Pattern PACKAGES = Pattern.compile("(dev\\.raftd[a-z.]*)\\.\\{([^}]+)}");
     /// The target of a Markdown link to a file of the project, without an anchor.
     private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:|#)([^)#]+)[^)]*\\)");
     private static final Pattern PAGE_NAME = Pattern.compile("docs/[\\w/-]+\\.md");
@@ -31,12 +31,17 @@ final class DocsTest {
 
     @Test
     void architectureListsExactlyTheExistingPackages() throws IOException {
+        SortedSet<String> existing = new TreeSet<>(packages().keySet());
         SortedSet<String> named = new TreeSet<>();
-        Matcher m = PACKAGE_LINE.matcher(Files.readString(TOP.resolve("ARCHITECTURE.md")));
+        Matcher m = PACKAGES.matcher(Files.readString(TOP.resolve("ARCHITECTURE.md")));
         while (m.find()) {
-            named.add(m.group(1));
+            String parent = m.group(1);
+            if (existing.contains(parent)) {
+                named.add(parent);
+            }
+            Pattern.compile("\\s+").splitAsStream(m.group(2)).forEach(name -> named.add(parent + "." + name));
         }
-        assertThat(named).isEqualTo(packages());
+        assertThat(named).isEqualTo(existing);
     }
 
     @Test
@@ -75,8 +80,12 @@ final class DocsTest {
     @Test
     void pagesThatMessagesAndScriptsNameExist() throws IOException {
         Map<String, Path> named = new TreeMap<>();
-        for (Path file : files(".*", ".ci", "man", "raftd/dist/alerts.yml", "raftd/dist", "raftd/dist/src/assembly", "common/src/main",
-                "raftd/src/main", "raftctl/src/main")) {
+        List<Path> files = files(".*", ".ci", "man", "raftd/dist/alerts.yml", "raftd/dist/bin", "raftd/dist/chart", "raftd/dist/debian",
+                "raftd/dist/image");
+        for (Path sources : Modules.directories("src/main")) {
+            files.addAll(files(".*", sources.toString()));
+        }
+        for (Path file : files) {
             PAGE_NAME.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).results().forEach(name -> named.put(name.group(), file));
         }
         assertThat(named).containsKeys("docs/reference/http-api.md", "docs/operate/install.md", "docs/operate/kubernetes.md");
@@ -115,8 +124,8 @@ final class DocsTest {
     @Test
     void namedTestsExist() throws IOException {
         Map<String, Path> sources = new TreeMap<>();
-        for (String module : List.of("common", "raftd", "raftctl")) {
-            try (Stream<Path> files = Files.walk(TOP.resolve(module).resolve("src/test/java"))) {
+        for (Path tests : Modules.directories("src/test/java")) {
+            try (Stream<Path> files = Files.walk(tests)) {
                 files.forEach(file -> sources.put(file.getFileName().toString(), file));
             }
         }
@@ -159,12 +168,8 @@ final class DocsTest {
 
     @Test
     void everyPackageIsDocumented() throws IOException {
-        for (String module : new String[]{"common", "raftd", "raftctl"}) {
-            for (String name : packages(module)) {
-                Path info = TOP.resolve(module).resolve("src/main/java").resolve(name.replace('.', '/')).resolve("package-info.java");
-                assertThat(info).exists();
-                assertThat(Files.readString(info)).as(name).contains("@NullMarked").contains("Threads:");
-            }
+        for (Path directory : packages().values()) {
+            assertThat(directory.resolve("package-info.java")).content().as("%s", directory).contains("@NullMarked", "Threads:");
         }
     }
 
@@ -174,21 +179,14 @@ final class DocsTest {
         assertThat(Files.readString(TOP.resolve(".ci/run"))).contains("mvn -q verify");
     }
 
-    private static SortedSet<String> packages() throws IOException {
-        SortedSet<String> all = new TreeSet<>();
-        for (String module : new String[]{"common", "raftd", "raftctl"}) {
-            all.addAll(packages(module));
+    /// The directories of all packages, by name.
+    private static Map<String, Path> packages() throws IOException {
+        Map<String, Path> packages = new TreeMap<>();
+        for (Path root : Modules.directories("src/main/java")) {
+            for (Path file : files(".*\\.java", root.toString())) {
+                packages.put(root.relativize(file.getParent()).toString().replace('/', '.'), file.getParent());
+            }
         }
-        return all;
-    }
-
-    private static SortedSet<String> packages(String module) throws IOException {
-        Path root = TOP.resolve(module).resolve("src/main/java");
-        try (Stream<Path> files = Files.walk(root)) {
-            SortedSet<String> names = new TreeSet<>();
-            files.filter(f -> f.toString().endsWith(".java"))
-                    .forEach(f -> names.add(root.relativize(f.getParent()).toString().replace('/', '.')));
-            return names;
-        }
+        return packages;
     }
 }

@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A sentence is for people, and may be reworded at any time. Code that needs one of its facts gets a field.
 final class SentencesTest {
-    private static final Path TOP = Path.of(System.getProperty("top.dir"));
     private static final String SENTENCE = "(\\b(detail|next|sentence)\\(\\)|\\b(detail|sentence)\\b)";
     private static final String SEARCH = "(contains|startsWith|endsWith|indexOf|lastIndexOf|matches|regionMatches|split|replace\\w*)\\(";
     private static final Pattern SEARCHES_SENTENCE = Pattern
@@ -30,8 +29,8 @@ final class SentencesTest {
     @Tag("gate")
     void onlyTheReaderOfStoredTextsSearchesASentence() throws IOException {
         List<String> searches = new ArrayList<>();
-        for (String module : List.of("common", "raftd", "raftctl")) {
-            try (Stream<Path> files = Files.walk(TOP.resolve(module).resolve("src/main/java"))) {
+        for (Path sources : Modules.directories("src/main/java")) {
+            try (Stream<Path> files = Files.walk(sources)) {
                 for (Path file : files.filter(SentencesTest::isChecked).toList()) {
                     SEARCHES_SENTENCE.matcher(Files.readString(file)).results()
                             .forEach(found -> searches.add(file.getFileName() + ": " + found.group()));
@@ -44,7 +43,7 @@ final class SentencesTest {
     /// The simulation checks what members say, as a test does.
     private static boolean isChecked(Path file) {
         return file.toString().endsWith(".java") && !ALLOWED.contains(file.getFileName().toString())
-                && !file.endsWith(Path.of("sim").resolve(file.getFileName()));
+                && !file.toString().contains("/dev/raftd/simulation/");
     }
 
     @ParameterizedTest

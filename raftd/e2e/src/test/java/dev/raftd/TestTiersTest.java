@@ -41,8 +41,8 @@ final class TestTiersTest {
         }
 
         boolean isRun() {
-            // Only raftctl runs integration tests, and Maven skips nested classes.
-            boolean hasFailsafe = module.equals("raftctl");
+            // Only e2e runs integration tests, and Maven skips nested classes.
+            boolean hasFailsafe = module.equals("e2e");
             if (hasFailsafe && soakClasses.stream().anyMatch(className::matches)) {
                 return true;
             }
@@ -68,7 +68,8 @@ final class TestTiersTest {
     @Tag("full")
     @Tag("gate")
     void everyTestBelongsToAScriptAndEveryPartHasATest() {
-        List<TestCase> tests = Stream.of("common", "raftd", "raftctl").flatMap(module -> tests(module).stream()).toList();
+        List<TestCase> tests = Modules.directories("src/test").stream().flatMap(sources -> tests(sources.getParent().getParent()).stream())
+                .toList();
         assertThat(tests).filteredOn(test -> !test.isRun())
                 .as("tests that neither .ci/run nor .ci/soak runs; name the class *Test or *IT, and beside the tag 'full', "
                         + "add 'gate' or one of %s", soakTags)
@@ -80,9 +81,9 @@ final class TestTiersTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"raftctl, NewTest, full", "raftctl, NewTest, full soak-typo", "raftctl, NewTest, full soak-benchmarks",
-            "raftd, NewIT, gate",
-            "common, NewChecks, gate", "raftd, OuterTest$InnerTest, gate", "raftd, SpeedOfLight, alone"})
+    @CsvSource({"e2e, NewTest, full", "e2e, NewTest, full soak-typo", "e2e, NewTest, full soak-benchmarks",
+            "server, NewIT, gate",
+            "api, NewChecks, gate", "server, OuterTest$InnerTest, gate", "server, SpeedOfLight, alone"})
     void aTestThatNoScriptRunsIsDetected(String module, String className, String tags) {
         assertThat(new TestCase(module, className, "test", Set.of(tags.split(" "))).isRun()).isFalse();
     }
@@ -90,17 +91,18 @@ final class TestTiersTest {
     @ParameterizedTest
     @CsvSource({"gate, false", "soak-membership, false", "gaet, true", "membership, true", "soak-typo, true", "soak-benchmarks, true"})
     void anUnknownTagIsDetected(String tag, boolean isUnknown) {
-        assertThat(new TestCase("raftctl", "NewIT", "test", Set.of(tag)).hasUnknownTag()).isEqualTo(isUnknown);
+        assertThat(new TestCase("e2e", "NewIT", "test", Set.of(tag)).hasUnknownTag()).isEqualTo(isUnknown);
     }
 
     @Test
     void anIntegrationTestNeedsNoTag() {
-        assertThat(new TestCase("raftctl", "NewIT", "test", Set.of()).isRun()).isTrue();
+        assertThat(new TestCase("e2e", "NewIT", "test", Set.of()).isRun()).isTrue();
     }
 
-    private static List<TestCase> tests(String module) {
+    private static List<TestCase> tests(Path directory) {
+        String module = directory.getFileName().toString();
         List<TestCase> tests = new ArrayList<>();
-        for (JavaClass type : new ClassFileImporter().importPath(TOP.resolve(module).resolve("target/test-classes"))) {
+        for (JavaClass type : new ClassFileImporter().importPath(directory.resolve("target/test-classes"))) {
             String className = type.getName().substring(type.getName().lastIndexOf('.') + 1);
             if (!type.getModifiers().contains(JavaModifier.ABSTRACT)) {
                 type.getAllMembers().stream().filter(member -> member.isMetaAnnotatedWith(Testable.class))

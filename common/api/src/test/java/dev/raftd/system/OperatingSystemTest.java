@@ -3,6 +3,7 @@ package dev.raftd.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.raftd.Modules;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -65,8 +66,8 @@ final class OperatingSystemTest {
     @Test
     void codeThatNamesTheKernelsFilesReadsThemThroughTheSeam() throws IOException {
         List<String> readers = new ArrayList<>();
-        for (String module : List.of("common", "raftd", "raftctl")) {
-            try (Stream<Path> files = Files.walk(Path.of(System.getProperty("top.dir"), module, "src/main/java"))) {
+        for (Path sources : Modules.directories("src/main/java")) {
+            try (Stream<Path> files = Files.walk(sources)) {
                 for (Path file : files.filter(Files::isRegularFile).filter(file -> !file.getParent().endsWith("system")).toList()) {
                     String source = Files.readString(file);
                     assertThat(source).as("%s", file).doesNotContain("\"os.name\"");

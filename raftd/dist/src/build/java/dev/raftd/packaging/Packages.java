@@ -31,7 +31,7 @@ final class Packages {
         this.own = releases.getFirst();
         this.name = "raftd-" + own.version();
         this.out = own.top().resolve("target/packages");
-        this.work = own.top().resolve("raftctl/target/packaging");
+        this.work = own.top().resolve("raftd/dist/target/packaging");
     }
 
     public static void main(String[] args) throws Exception {
@@ -53,8 +53,8 @@ final class Packages {
         }
         chart().writeCompressedTar(out.resolve(name + ".tgz"));
         for (String suffix : List.of(".jar", "-sources.jar", "-javadoc.jar")) {
-            String jar = "common-" + own.version() + suffix;
-            Files.copy(own.top().resolve("common/target").resolve(jar), out.resolve(jar));
+            String jar = "raft-" + own.version() + suffix;
+            Files.copy(own.top().resolve("common/raft/target").resolve(jar), out.resolve(jar));
         }
         List<ContainerImage> images = new ArrayList<>();
         for (Release release : releases) {

@@ -34,16 +34,17 @@ final class QuickTest {
         checkout = Checkout.withScript(dir.resolve("a clone"), "quick");
         assumeTrue(checkout.run("type mapfile && touch --version && grep --version | grep -F '(GNU grep)'").status() == 0,
                 "bash 4 with GNU's tools is not installed");
+        checkout.write("pom.xml", "  <module>common/raft</module>\n  <module>raftd/server</module>\n");
         List<String> arguments = new ArrayList<>();
         for (String name : SOURCES.keySet()) {
-            Path source = checkout.write("raftd/src/main/java/p/" + name + ".java",
+            Path source = checkout.write("raftd/server/src/main/java/p/" + name + ".java",
                     "package p; class %s { %s }".formatted(name, SOURCES.get(name)));
             arguments.add(Files.setLastModifiedTime(source, FileTime.fromMillis(0)).toString());
         }
-        checkout.write("raftd/" + STATE + "inputFiles.lst", String.join("\n", arguments) + "\n");
-        arguments.addAll(List.of("-cp", dir.toString(), "-d", checkout.top().resolve("raftd/target/classes").toString()));
+        checkout.write("raftd/server/" + STATE + "inputFiles.lst", String.join("\n", arguments) + "\n");
+        arguments.addAll(List.of("-cp", dir.toString(), "-d", checkout.top().resolve("raftd/server/target/classes").toString()));
         assertThat(ToolProvider.findFirst("javac").orElseThrow().run(System.out, System.err, arguments.toArray(String[]::new))).isZero();
-        checkout.write("raftd/src/test/java/p/UserTest.java", "");
+        checkout.write("raftd/server/src/test/java/p/UserTest.java", "");
     }
 
     @ParameterizedTest
@@ -51,23 +52,24 @@ final class QuickTest {
             "touch -d tomorrow Caller.java, Derived Limit User User$Inner",
             "true, Caller Derived Limit Limiter User User$Inner"})
     void anEditDiscardsTheCopiesOfTheClassesThatDependOnIt(String edit, String kept) throws Exception {
-        assertThat(checkout.run("cd raftd/src/main/java/p && " + edit).status()).isZero();
+        assertThat(checkout.run("cd raftd/server/src/main/java/p && " + edit).status()).isZero();
         Checkout.Result result = checkout.run(QUICK);
         assertThat(result.status()).as(result.output()).isEqualTo(7);
-        assertThat(result.output()).contains("-pl raftd ", "-Dtest=UserTest#works");
-        assertThat(checkout.top().resolve("raftd/target/quick/classes/p").toFile().list()).extracting(name -> name.replace(".class", ""))
+        assertThat(result.output()).contains("-pl raftd/server ", "-Dtest=UserTest#works");
+        assertThat(checkout.top().resolve("raftd/server/target/quick/classes/p").toFile().list())
+                .extracting(name -> name.replace(".class", ""))
                 .containsExactlyInAnyOrder(kept.split(" "));
-        assertThat(checkout.top().resolve("raftd/target/classes/p").toFile().list()).hasSize(6);
+        assertThat(checkout.top().resolve("raftd/server/target/classes/p").toFile().list()).hasSize(6);
     }
 
     @Test
     void aBuildOfTheLibraryAloneDoesNotHideItsEditFromTheDaemon() throws Exception {
-        checkout.write("common/" + STATE + "inputFiles.lst", checkout.write("common/src/main/java/p/Limit.java", "") + "\n");
-        checkout.write("common/target/classes/p/Limit.class", "");
-        checkout.write("raftctl/" + STATE + "createdFiles.lst", "");
-        Files.setLastModifiedTime(checkout.write("raftd/" + STATE + "createdFiles.lst", ""), FileTime.fromMillis(0));
+        checkout.write("common/raft/" + STATE + "inputFiles.lst", checkout.write("common/raft/src/main/java/p/Limit.java", "") + "\n");
+        checkout.write("common/raft/target/classes/p/Limit.class", "");
+        Files.setLastModifiedTime(checkout.write("raftd/server/" + STATE + "createdFiles.lst", ""), FileTime.fromMillis(0));
         assertThat(checkout.run(QUICK).status()).isEqualTo(7);
-        assertThat(checkout.top().resolve("raftd/target/quick/classes/p").toFile().list()).containsOnly("Caller.class", "Limiter.class");
+        assertThat(checkout.top().resolve("raftd/server/target/quick/classes/p").toFile().list()).containsOnly("Caller.class",
+                "Limiter.class");
     }
 
     @Test

@@ -22,7 +22,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /// Checks that the manual pages and completion scripts in the project match the commands. With `-Dgenerate`, it writes them instead.
 class GeneratedFilesTest {
-    private static final String REFRESH = "refresh it with: mvn -q -pl raftctl -am test -Dtest=GeneratedFilesTest"
+    private static final String REFRESH = "refresh it with: mvn -q -pl raftd/e2e -am test -Dtest=GeneratedFilesTest"
             + " -Dsurefire.failIfNoSpecifiedTests=false -Dgenerate";
     private static final Path TOP = Path.of(System.getProperty("top.dir"));
     private static final List<String> FOLDERS = List.of("man", "completions");

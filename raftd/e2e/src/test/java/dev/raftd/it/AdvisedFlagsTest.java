@@ -2,6 +2,7 @@ package dev.raftd.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.Modules;
 import dev.raftd.ctl.command.CommandTree;
 import dev.raftd.ctl.command.Session;
 import dev.raftd.ctl.output.LineOutput;
@@ -13,7 +14,6 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -50,9 +50,9 @@ final class AdvisedFlagsTest {
         others.removeIf(flag -> start.contains(flag) || etcd.contains(flag));
 
         Map<String, Path> named = new TreeMap<>();
-        for (String root : List.of("README.md", "SECURITY.md", "docs", "raftd/dist", "common/src/main", "raftd/src/main",
-                "raftctl/src/main")) {
-            try (Stream<Path> files = Files.walk(TOP.resolve(root))) {
+        for (Path root : Stream.concat(Modules.directories("src/main").stream(),
+                Stream.of("README.md", "SECURITY.md", "docs", "raftd/dist/chart", "raftd/dist/debian").map(TOP::resolve)).toList()) {
+            try (Stream<Path> files = Files.walk(root)) {
                 for (Path file : files.filter(f -> f.toString().matches(".*\\.(md|txt|java|ya?ml|json|service)")).toList()) {
                     String content = Files.readString(file);
                     String text = file.toString().endsWith(".java") ? String.join("\n", matches(STRING, content).toList()) : content;

@@ -64,8 +64,7 @@ final class PackagesIT {
         JsonNode bom = new ObjectMapper().readTree(file("*.cdx.json").toFile());
         List<String> shipped = new ArrayList<>();
         for (Path jar : list(Dist.HOME.resolve("lib"))) {
-            // Maven lists a module once, and the simulation is a second jar of the module raftd.
-            if (jar.toString().endsWith(".jar") && !jar.endsWith("raftd-sim.jar")) {
+            if (jar.toString().endsWith(".jar")) {
                 shipped.add(HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar))));
             }
         }
@@ -89,7 +88,7 @@ final class PackagesIT {
     @Test
     void theLibraryComesWithSourcesAndJavadoc() throws Exception {
         for (Map.Entry<String, String> jar : Map.of(".jar", ".class", "-sources.jar", ".java", "-javadoc.jar", ".html").entrySet()) {
-            try (ZipFile zip = new ZipFile(file("common-" + BuiltPackages.version() + jar.getKey()).toFile())) {
+            try (ZipFile zip = new ZipFile(file("raft-" + BuiltPackages.version() + jar.getKey()).toFile())) {
                 assertThat(zip.stream().map(ZipEntry::getName)).contains("dev/raftd/raft/RawNode" + jar.getValue());
             }
         }

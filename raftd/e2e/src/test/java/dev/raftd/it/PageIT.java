@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 @Tag("soak-browser")
 final class PageIT {
-    private static final Path MODULE = Path.of(System.getProperty("top.dir"), "raftctl");
+    private static final Path MODULE = Path.of(System.getProperty("top.dir"), "raftd/e2e");
     private static final Path SCRIPTS = MODULE.resolve("src/test/node");
     private static final Path WORK = MODULE.resolve("target/page");
     private static final List<String> BROWSERS = List.of("chromium", "chromium-browser", "google-chrome");

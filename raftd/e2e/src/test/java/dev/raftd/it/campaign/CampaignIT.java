@@ -17,7 +17,7 @@ final class CampaignIT {
     private static final long ROUND_SECONDS_MAX = 50;
     /// Time of a round outside of fault injection: start, recovery and checks.
     private static final long OVERHEAD_SECONDS = 6;
-    private static final Path LOGS = Path.of(System.getProperty("top.dir"), "raftctl/target/campaign");
+    private static final Path LOGS = Path.of(System.getProperty("top.dir"), "raftd/e2e/target/campaign");
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 final class ClockJumpIT {
     private static final Duration JUMP = Duration.ofDays(1);
     private static final List<String> OPTIONS = List.of("--election", "4s");
-    private static final Path LOGS = Path.of(System.getProperty("top.dir"), "raftctl/target/campaign/clock");
+    private static final Path LOGS = Path.of(System.getProperty("top.dir"), "raftd/e2e/target/campaign/clock");
 
     @Test
     void jumpsOfTheWallClockCauseNoElectionAndDoNotAffectLeases() throws Exception {

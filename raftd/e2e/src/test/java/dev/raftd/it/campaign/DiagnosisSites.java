@@ -23,7 +23,7 @@ import org.junit.jupiter.api.DynamicTest;
 final class DiagnosisSites {
     /// Members restart so often that the optimizing compiler would use a fifth of the CPU time.
     private static final String NO_OPTIMIZING_COMPILER = "-XX:TieredStopAtLevel=1";
-    private static final Path LOGS = Path.of(System.getProperty("top.dir"), "raftctl/target/campaign/diagnosis");
+    private static final Path LOGS = Path.of(System.getProperty("top.dir"), "raftd/e2e/target/campaign/diagnosis");
 
     interface FaultTest {
         void run(DiagnosisSite site, OperatorFault fault) throws IOException, InterruptedException;

@@ -14,7 +14,7 @@ final class GermanLocale {
 
     /// Compiles the locale, because few machines have it. If that fails, only the messages are German.
     private static Map<String, String> variables() {
-        Path locales = Path.of(System.getProperty("top.dir"), "raftctl/target/campaign/locales").toAbsolutePath();
+        Path locales = Path.of(System.getProperty("top.dir"), "raftd/e2e/target/campaign/locales").toAbsolutePath();
         String failure = Machine.failure(() -> Machine.run("localedef", "-i", "de_DE", "-f", "UTF-8",
                 Files.createDirectories(locales).resolve(NAME).toString()));
         return failure == null

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class SingleFaults {
     static final long DISK_BYTES = 256L << 20;
-    private static final Path LOGS = Path.of(System.getProperty("top.dir"), "raftctl/target/campaign/faults");
+    private static final Path LOGS = Path.of(System.getProperty("top.dir"), "raftd/e2e/target/campaign/faults");
 
     final SplittableRandom random = new SplittableRandom(1);
     final Workspace workspace;

@@ -17,7 +17,7 @@ final class MutantResults {
     record Detection(long seeds, long seed, String invariant) {}
 
     /// The command that searches for seeds, without its last argument: `all` or a comma-separated list of names.
-    static final String SEARCH = "mvn -q test -pl raftd -am -Dtest=MutantTest -Dsurefire.failIfNoSpecifiedTests=false -Dmutants.search=";
+    static final String SEARCH = "mvn -q test -pl raftd/simulation -am -Dtest=MutantTest -Dsurefire.failIfNoSpecifiedTests=false -Dmutants.search=";
     private static final String LINE = "%-50s %5s %5s  %s";
 
     private final Path file;

@@ -34,8 +34,9 @@ final class ErrorTextsTest extends ServerTest {
 
     private static List<String> sources() throws IOException {
         List<String> sources = new ArrayList<>();
-        for (String name : List.of("http", "net", "gate", "rest", "admin", "replica", "membership", "reply", "inspect", "follow")) {
-            try (Stream<Path> files = Files.list(SOURCES.resolve(name))) {
+        for (String name : List.of("protocol/http", "network/net", "access/gate", "protocol/rest", "protocol/admin", "replica",
+                "store/members", "base/reply", "insight/inspect", "lifecycle/follow")) {
+            try (Stream<Path> files = Files.walk(SOURCES.resolve(name))) {
                 for (Path file : files.filter(f -> f.toString().endsWith(".java")).toList()) {
                     sources.add(Files.readString(file));
                 }
