@@ -1,7 +1,7 @@
 /// The stable storage of a member: a segmented log that implements the core's `Storage`, snapshots, and recovery after a crash.
 ///
 ///     DataDir dir = DataDir.open(disk, identity);               // creates the directory, or checks its owner
-///     Recovered found = CrashRecovery.open(dir, config);              // repairs the effects of a crash, or throws StorageException
+///     Recovered found = CrashRecovery.open(dir, config);         // repairs the effects of a crash, or throws StorageException
 ///     SegmentedLog log = found.log();                            // load found.snapshot() first, then pass the log to the core
 ///     log.append(hardState, entries);
 ///     log.sync();                                                // now durable, and readable by any thread
