@@ -349,7 +349,7 @@ final class Assemble {
             Files.createDirectories(target.getParent());
             replace(top.resolve(name), target);
         }
-        for (var name : List.of("docs", "man", "completions")) {
+        for (var name : List.of("docs", "man", "completions", "common/raft/src/example")) {
             delete(dist.resolve(name));
             if (Files.isDirectory(top.resolve(name))) {
                 copy(top.resolve(name), dist.resolve(name));
@@ -367,6 +367,7 @@ final class Assemble {
     }
 
     private static void copy(Path tree, Path target) throws IOException {
+        Files.createDirectories(target.getParent());
         try (var files = Files.walk(tree)) {
             for (var file : files.toList()) {
                 Files.copy(file, target.resolve(tree.relativize(file)));

@@ -102,7 +102,8 @@ final class DocsTest {
             while (link.find()) {
                 Path target = page.resolveSibling(link.group(1)).normalize();
                 assertThat(target).as("link in %s", TOP.relativize(page)).exists();
-                Path copied = target.startsWith(TOP.resolve("docs")) ? TOP.resolve("docs") : target;
+                Path copied = Stream.of("docs", "common/raft/src/example").map(TOP::resolve).filter(target::startsWith).findFirst()
+                        .orElse(target);
                 assertThat(assembly).contains('"' + TOP.relativize(copied).toString() + '"');
             }
         }
