@@ -101,7 +101,7 @@ public final class AddressKeeper {
     }
 
     private void run() {
-        if ((replica.processor.tick() - seenTick) * replica.config.timing().tickMillis() > SEEN_ALARM_MILLIS) {
+        if ((replica.tick() - seenTick) * replica.config().timing().tickMillis() > SEEN_ALARM_MILLIS) {
             conditions().clear(Effects.CLONE_SEEN);
         }
         claims.endIfQuiet();
@@ -240,12 +240,12 @@ public final class AddressKeeper {
         } catch (StorageException e) {
             reason = e;
         }
-        replica.fatal.halt(reason);
+        replica.fatal().halt(reason);
     }
 
     /// A second process of a member was refused.
     public void duplicateSeen(long member, String detail) {
-        seenTick = replica.processor.tick();
+        seenTick = replica.tick();
         conditions().raise(new MemberCondition.CloneSeen(member, detail));
     }
 
@@ -254,11 +254,11 @@ public final class AddressKeeper {
     }
 
     private long self() {
-        return replica.config.self().id();
+        return replica.config().self().id();
     }
 
     private String clusterId() {
-        return replica.config.self().clusterId();
+        return replica.config().self().clusterId();
     }
 
     private Conditions conditions() {

@@ -46,7 +46,7 @@ final class Applier implements StoreObserver {
 
     /// @param store the store to continue with
     /// @param conf  the configuration at its index
-    Applier(ReadyProcessor.ReplicaParts parts, HashRing hashes, LeaseClock leases, KvStore store, ConfState conf) {
+    Applier(ReplicaParts parts, HashRing hashes, LeaseClock leases, KvStore store, ConfState conf) {
         raft = parts.raft();
         storage = parts.storage().log();
         compactor = parts.storage().compactor();

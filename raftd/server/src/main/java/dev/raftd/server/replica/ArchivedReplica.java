@@ -90,7 +90,7 @@ public record ArchivedReplica(long clusterId, Replica replica, CrashRecovery.Rec
 
     @Override
     public void commit(TimelineCommand.BeginTenure command) throws IOException {
-        Result<CommandResult> result = onLoop(answer -> replica.processor.propose(command, levelFor(command), answer::complete));
+        Result<CommandResult> result = onLoop(answer -> replica.loop.propose(command, levelFor(command), answer::complete));
         if (result instanceof Result.Failed<CommandResult>(Failure failure)) {
             throw new IOException("cannot store the backup's timeline in the cluster: " + failure.detail());
         }
@@ -99,25 +99,25 @@ public record ArchivedReplica(long clusterId, Replica replica, CrashRecovery.Rec
     /// The store itself refuses writes after a rollback, if all members run and support that.
     private int levelFor(TimelineCommand.BeginTenure command) {
         StoreState store = replica.view().store();
-        boolean raises = store.lacks(command.losses()) != null && store.members().keySet().stream().allMatch(replica.processor::isActive)
-                && replica.processor.levelObstacle(FormatLevel.ROLLBACKS, _ -> true) == null;
+        boolean raises = store.lacks(command.losses()) != null && store.members().keySet().stream().allMatch(replica.loop::isActive)
+                && replica.loop.levelObstacle(FormatLevel.ROLLBACKS, _ -> true) == null;
         return raises ? FormatLevel.ROLLBACKS : FormatLevel.toWrite(store.level());
     }
 
     @Override
     public void foundLosses(List<Ancestry.LostChanges> losses) {
-        replica.processor.upkeep.foundLosses(losses);
+        replica.loop.foundLosses(losses);
     }
 
     @Override
     public void beginWait(long millis) {
-        replica.processor.archiveWait.begin(millis);
+        replica.loop.archiveWait().begin(millis);
     }
 
     @Override
     public void limitWait(long millis) {
-        if (replica.processor.archiveWait.isOn()) {
-            replica.runOnLoop(() -> replica.processor.archiveWait.limit(millis));
+        if (replica.loop.archiveWait().isOn()) {
+            replica.runOnLoop(() -> replica.loop.archiveWait().limit(millis));
         }
     }
 

@@ -6,10 +6,10 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Limit;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.TransferResponse;
-import dev.raftd.condition.AlarmText;
+import dev.raftd.condition.Conditions;
 import dev.raftd.condition.Effects;
-import dev.raftd.condition.MemberCondition;
 import dev.raftd.node.Event;
+import dev.raftd.node.Node;
 import dev.raftd.raft.EntryId;
 import dev.raftd.raft.RawNode;
 import dev.raftd.server.base.reply.Failure;
@@ -19,6 +19,7 @@ import dev.raftd.server.insight.inspect.Counters;
 import dev.raftd.server.insight.inspect.Inspection;
 import dev.raftd.server.insight.journey.JourneyRecorder;
 import dev.raftd.server.replica.lease.LeaseClock.LeaseTime;
+import dev.raftd.server.replica.membership.PeerProbe;
 import dev.raftd.server.store.kv.AuthCommand;
 import dev.raftd.server.store.kv.AuthState;
 import dev.raftd.server.store.kv.Command;
@@ -41,6 +42,7 @@ import dev.raftd.server.store.members.MemberView;
 import dev.raftd.server.store.members.ServingRole;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -51,34 +53,42 @@ final class ClientRequests implements Requests {
     /// Members accept messages of up to 16 MiB. The gate limits clients to less, but the source of a copy has its own limits.
     private static final int ENTRY_BYTES_MAX = (16 << 20) - (16 << 10);
 
-    private final Replica replica;
+    /// What requests need from outside the raft loop.
+    ///
+    /// @param expectsLeader see [Requests#expectsLeader]
+    record Services(SnapshotFiles files, PeerCalls peerCalls, Inspection inspection, BooleanSupplier expectsLeader, PeerProbe probe,
+            Executor background, LongSupplier nanoTime) {}
+
     private final ReplicaConfig config;
     private final long self;
-    private final ReadyProcessor processor;
+    private final RaftLoop loop;
     private final RequestLimiter limiter;
     private final LeaderRequests leaderRequests;
-    private final SnapshotFiles files;
-    private final Executor background;
+    private final Node node;
+    private final Services services;
+    private final Conditions conditions;
     private final LongSupplier nanoTime;
     private final Counters counters;
     private final JourneyRecorder journeys;
     private volatile boolean hasJoined;
     private final @Nullable ForwardedCalls forwarded;
 
-    ClientRequests(Replica replica, RequestLimiter limiter, SnapshotFiles files, Replica.ReplicaEnvironment environment) {
-        this.replica = replica;
+    ClientRequests(ReplicaParts parts, RaftLoop loop, Node node, RequestLimiter limiter, Services services) {
+        this.loop = loop;
+        this.node = node;
         this.limiter = limiter;
-        this.files = files;
-        config = replica.config;
+        this.services = services;
+        config = parts.config();
         self = config.self().id();
-        processor = replica.processor;
-        background = environment.background();
-        nanoTime = environment.nanoTime();
-        counters = replica.instruments().counters();
-        journeys = replica.instruments().journeys();
-        leaderRequests = new LeaderRequests(config, processor, this::submit, environment.probe(), background);
-        ReplicaListeners.Forwarding forwarding = replica.listeners.forwarding();
-        forwarded = forwarding == null ? null : new ForwardedCalls(replica, forwarding.forwarder(), forwarding.threads());
+        nanoTime = services.nanoTime();
+        conditions = parts.instruments().conditions();
+        counters = parts.instruments().counters();
+        journeys = parts.instruments().journeys();
+        leaderRequests = new LeaderRequests(config, loop, this::submit, services.probe(), services.background());
+        ReplicaListeners.Forwarding forwarding = parts.listeners().forwarding();
+        forwarded = forwarding == null
+                ? null
+                : new ForwardedCalls(loop::view, reply -> read(false, reply), forwarding.forwarder(), forwarding.threads());
     }
 
     @Override
@@ -103,13 +113,13 @@ final class ClientRequests implements Requests {
 
     /// Null unless the changes of clients go to the source, or wait for a switch.
     private @Nullable ForwardedCalls forwarding() {
-        FollowState follow = processor.view().store().follow();
+        FollowState follow = loop.view().store().follow();
         return follow != null && follow.isForwarding() ? forwarded : null;
     }
 
     @Override
     public boolean isCopy() {
-        return processor.view().store().isCopy();
+        return loop.view().store().isCopy();
     }
 
     @Override
@@ -123,7 +133,7 @@ final class ClientRequests implements Requests {
 
     private void propose(Requester requester, Command command, @Nullable RequestId requestId, @Nullable Consumer<EntryId> appended,
             Reply<CommandResult> reply) {
-        if (processor.archiveWait.isOn()) {
+        if (loop.archiveWait().isOn()) {
             afterArchiveWait(reply, () -> propose(requester, command, requestId, appended, reply));
             return;
         }
@@ -131,25 +141,25 @@ final class ClientRequests implements Requests {
             return;
         }
         // a follower answers a write once it has applied it, which needs space in its own log
-        if (processor.conditions.has(Effects.DISK_FULL)) {
+        if (conditions.has(Effects.DISK_FULL)) {
             reply.failed(Failure.notApplied(ErrorCode.NO_SPACE, "the disk of " + MemberIds.member(self) + " is full"));
             return;
         }
         // from that level on the store decides, so that a member that lags refuses nothing after the alarm has ended
-        boolean storeDecides = processor.view().store().level() >= FormatLevel.ROLLBACKS && !processor.upkeep.hasUnstoredLoss();
+        boolean storeDecides = loop.view().store().level() >= FormatLevel.ROLLBACKS && !loop.hasUnstoredLoss();
         if (!storeDecides && command.changesData() && refusedAfterRollback(reply)) {
             return;
         }
         // only the store knows whether a command with a request id was applied before
-        StoreRefusal full = addsData(command) && requestId == null ? fullStore(processor.view().store()) : null;
+        StoreRefusal full = addsData(command) && requestId == null ? fullStore(loop.view().store()) : null;
         if (full != null) {
-            reply.failed(KeyWriteReply.failure(new WriteResult.WriteRefused(processor.view().store().revision(), full)));
+            reply.failed(KeyWriteReply.failure(new WriteResult.WriteRefused(loop.view().store().revision(), full)));
             return;
         }
         Reply<CommandResult> withAlarm = result -> answer(result, requestId, reply);
         long receivedNanos = journeys.now();
         Proposal proposal = new Proposal(new ProposalOrigin(self, config.incarnation(), 0), requester, requestId, command);
-        int level = Math.max(proposal.levelNeeded(), processor.view().store().level());
+        int level = Math.max(proposal.levelNeeded(), loop.view().store().level());
         byte[] data = CommandCodec.encode(proposal, level);
         if (data.length > ENTRY_BYTES_MAX) {
             reply.failed(Failure.notApplied(ErrorCode.BODY_TOO_LARGE,
@@ -159,13 +169,13 @@ final class ClientRequests implements Requests {
         Reply<CommandResult> admitted = limiter.admitWrite(data.length, timed(withAlarm));
         if (admitted != null) {
             Reply<CommandResult> pending = appended == null ? admitted : new Proposals.ReportingAppend(appended, admitted);
-            offer(new Event.LoopAction(raft -> processor.write(level, data, pending, receivedNanos), data.length), admitted);
+            offer(new Event.LoopAction(raft -> loop.write(level, data, pending, receivedNanos), data.length), admitted);
         }
     }
 
     /// Why new data is rejected before it is proposed; null if the store decides.
     private @Nullable StoreRefusal fullStore(StoreState store) {
-        if (processor.upkeep.isMakingRoom(store)) {
+        if (loop.isMakingRoom(store)) {
             return null;
         }
         if (!config.history().raisesAlarm() && store.isAtQuota()) {
@@ -184,7 +194,7 @@ final class ClientRequests implements Requests {
 
     private void answer(Result<CommandResult> result, @Nullable RequestId requestId, Reply<CommandResult> reply) {
         if (exceedsQuota(result) && config.history().raisesAlarm() && !isStaleQuotaRejection(requestId)
-                && !processor.view().store().spaceAlarm()) {
+                && !loop.view().store().spaceAlarm()) {
             // as in etcd, raise the alarm before the client receives the error
             write(Requester.MEMBER, new Command.SetAlarm(new StoreAlarm(self, StoreAlarm.AlarmCause.NO_SPACE), true), null,
                     raised -> reply.answer(result));
@@ -195,7 +205,7 @@ final class ClientRequests implements Requests {
 
     /// Whether a quota rejection is just the replayed result of an earlier request with the same id, and the store has space again.
     private boolean isStaleQuotaRejection(@Nullable RequestId requestId) {
-        return requestId != null && !processor.view().store().isAtQuota();
+        return requestId != null && !loop.view().store().isAtQuota();
     }
 
     private static boolean exceedsQuota(Result<CommandResult> result) {
@@ -212,9 +222,9 @@ final class ClientRequests implements Requests {
         if (serializable) {
             if (!refusedForRescue(reply)) {
                 counters.reads.increment();
-                reply.ok(processor.view().reader().get());
+                reply.ok(loop.view().reader().get());
             }
-        } else if (processor.archiveWait.isOn()) {
+        } else if (loop.archiveWait().isOn()) {
             afterArchiveWait(reply, () -> read(false, reply));
         } else {
             readWithQuorum(reply);
@@ -225,7 +235,7 @@ final class ClientRequests implements Requests {
     void readWithQuorum(Reply<StoreView> reply) {
         Reply<StoreView> admitted = refused(reply) ? null : limiter.admitRead(reply);
         if (admitted != null) {
-            offer(new Event.LoopAction(raft -> processor.read(admitted)), admitted);
+            offer(new Event.LoopAction(raft -> loop.read(admitted)), admitted);
         }
     }
 
@@ -233,15 +243,15 @@ final class ClientRequests implements Requests {
         readWithQuorum(reply.after((StoreView view) -> {
             view.close();
             if (leader() != 0 && leader() != self) {
-                processor.archiveWait.limit(0);
+                loop.archiveWait().limit(0);
             }
-            processor.archiveWait.then(request);
+            loop.archiveWait().then(request);
         }));
     }
 
     @Override
     public long leaseCount() {
-        return processor.view().store().leaseCount();
+        return loop.view().store().leaseCount();
     }
 
     /// One and a half election timeouts, as in etcd.
@@ -270,7 +280,7 @@ final class ClientRequests implements Requests {
     }
 
     private void ownLease(long id, boolean renew, Reply<@Nullable LeaseTime> reply) {
-        if (processor.archiveWait.isOn()) {
+        if (loop.archiveWait().isOn()) {
             afterArchiveWait(reply, () -> ownLease(id, renew, reply));
             return;
         }
@@ -279,13 +289,13 @@ final class ClientRequests implements Requests {
         }
         Reply<@Nullable LeaseTime> admitted = limiter.admitRead(reply);
         if (admitted != null) {
-            offer(new Event.LoopAction(raft -> processor.leases().request(id, renew, admitted)), admitted);
+            offer(new Event.LoopAction(raft -> loop.lease(id, renew, admitted)), admitted);
         }
     }
 
     /// Like [#refused], for a request that a member without its directory still serves.
     private boolean refusedForRescue(Reply<?> reply) {
-        return processor.conditions.any(effects -> effects.refuses() && effects.service != Effects.Service.RESCUE) && refused(reply);
+        return conditions.any(effects -> effects.refuses() && effects.service != Effects.Service.RESCUE) && refused(reply);
     }
 
     private boolean refused(Reply<?> reply) {
@@ -298,35 +308,31 @@ final class ClientRequests implements Requests {
 
     @Override
     public @Nullable Failure notServingReason() {
-        return refusal(processor.conditions.first(Effects::refuses));
+        return loop.refusal(Effects::refuses);
     }
 
     @Override
     public @Nullable Failure outdatedReason() {
-        return refusal(processor.conditions.first(Effects::isOutdated));
+        return loop.refusal(Effects::isOutdated);
     }
 
     private boolean refusedAfterRollback(Reply<?> reply) {
-        Failure failure = refusal(processor.conditions.first(Effects.ROLLED_BACK::equals));
+        Failure failure = loop.refusal(Effects.ROLLED_BACK::equals);
         if (failure != null) {
             reply.failed(failure);
         }
         return failure != null;
     }
 
-    static @Nullable Failure refusal(@Nullable MemberCondition condition) {
-        return condition == null ? null : Failure.notApplied(Effects.of(condition).error(), AlarmText.refusal(condition));
-    }
-
     private void offer(Event event, Reply<?> reply) {
-        if (!replica.node.offer(event)) {
+        if (!node.offer(event)) {
             limiter.reject(reply);
         }
     }
 
     @Override
     public void members(Reply<MembersResponse> reply) {
-        reply.ok(replica.membersNow());
+        reply.ok(loop.view().members(config.self().clusterId()));
     }
 
     @Override
@@ -353,7 +359,7 @@ final class ClientRequests implements Requests {
     @Override
     public void backup(Reply<Backup> reply) {
         if (!refusedForRescue(reply)) {
-            offer(new Event.LoopAction(raft -> processor.backup(reply)), reply);
+            offer(new Event.LoopAction(raft -> loop.backup(reply)), reply);
         }
     }
 
@@ -362,8 +368,8 @@ final class ClientRequests implements Requests {
         if (refusedForRescue(reply)) {
             return;
         }
-        background.execute(() -> {
-            Backup existing = files.openIfPresent(index, term);
+        services.background().execute(() -> {
+            Backup existing = services.files().openIfPresent(index, term);
             if (existing == null) {
                 backup(reply);
             } else {
@@ -374,58 +380,58 @@ final class ClientRequests implements Requests {
 
     @Override
     public List<String> clientUrls() {
-        return processor.view().clientUrls();
+        return loop.view().clientUrls();
     }
 
     @Override
     public @Nullable String leaderPeerUrl() {
-        return processor.view().leaderPeerUrl();
+        return loop.view().leaderPeerUrl();
     }
 
     @Override
     public ServingRole servingRole() {
         // the requests of a removed member fail with that reason
-        return processor.conditions.has(Effects.REMOVED) ? ServingRole.FULL : processor.view().servingRole(self);
+        return conditions.has(Effects.REMOVED) ? ServingRole.FULL : loop.view().servingRole(self);
     }
 
     @Override
     public boolean isLearner() {
-        return processor.view().isLearner(config.self().id());
+        return loop.view().isLearner(config.self().id());
     }
 
     @Override
     public PeerCalls peerCalls() {
-        return replica.peerCalls;
+        return services.peerCalls();
     }
 
     @Override
     public long leader() {
-        return replica.leader();
+        return loop.view().leader();
     }
 
     @Override
     public boolean expectsLeader() {
-        return replica.monitor.expectsLeader();
+        return services.expectsLeader().getAsBoolean();
     }
 
     @Override
     public StoreView store() {
-        return replica.store();
+        return loop.view().reader().get();
     }
 
     @Override
     public AuthState auth() {
-        return processor.auth();
+        return loop.auth();
     }
 
     @Override
     public List<Limit> limits() {
-        return processor.limits();
+        return loop.limits();
     }
 
     @Override
     public @Nullable Failure unsupportedReason(int level) {
-        return processor.levels().unsupportedBy(leader(), level);
+        return loop.unsupportedBy(leader(), level);
     }
 
     @Override
@@ -433,10 +439,10 @@ final class ClientRequests implements Requests {
         if (hasJoined) {
             return false;
         }
-        MemberView now = processor.view();
+        MemberView now = loop.view();
         MemberInfo me = now.store().members().get(self);
         // any entry of this member proves it; the announcement may never follow, if the member loses its directory first
-        if ((me != null && me.clientUrls() != null) || processor.proposals.hasAppliedOwn() || processor.upkeep.hasLed()) {
+        if ((me != null && me.clientUrls() != null) || loop.hasAppliedOwnEntry()) {
             hasJoined = true;
         }
         return !hasJoined && expectsLeader();
@@ -444,6 +450,6 @@ final class ClientRequests implements Requests {
 
     @Override
     public Inspection inspection() {
-        return replica.inspection();
+        return services.inspection();
     }
 }

@@ -51,10 +51,10 @@ public final class DirectoryWatch implements FatalHandler {
     }
 
     private boolean isDispensable(Replica replica) {
-        if (replica.processor.isWithdrawn()) {
-            withdrawnTick = Math.min(withdrawnTick, replica.processor.tick());
+        if (replica.isWithdrawn()) {
+            withdrawnTick = Math.min(withdrawnTick, replica.tick());
         }
-        return replica.ignoredLeaderTick - withdrawnTick >= (long) PROOF_TIMEOUTS * replica.config.timing().electionTicks();
+        return replica.ignoredLeaderTick() - withdrawnTick >= (long) PROOF_TIMEOUTS * replica.config().timing().electionTicks();
     }
 
     private synchronized boolean followsFromLoss() {

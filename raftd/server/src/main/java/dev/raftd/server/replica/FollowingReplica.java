@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 public record FollowingReplica(Replica replica, Verdicts verdicts, Consumer<CompletableFuture<?>> waiter) implements CopyHost {
     @Override
     public List<Long> heldLeases() {
-        return replica.processor.leases().holds().waiting();
+        return replica.loop.leaseHolds().waiting();
     }
 
     @Override
     public void releaseLease(long id) {
-        replica.processor.leases().holds().release(id);
+        replica.loop.leaseHolds().release(id);
     }
 
     @Override

@@ -11,9 +11,11 @@ import dev.raftd.server.store.kv.Requester;
 import dev.raftd.server.store.kv.StoreState;
 import dev.raftd.server.store.kv.StoreView;
 import dev.raftd.server.store.kv.WriteResult;
+import dev.raftd.server.store.members.MemberView;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,13 +26,16 @@ final class ForwardedCalls {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardedCalls.class);
     private static final int OPEN_MAX = 10_000;
 
-    private final Replica replica;
+    private final Supplier<MemberView> member;
+    private final Consumer<Reply<StoreView>> read;
     private final Supplier<CopyForwarder> forwarder;
     private final Executor threads;
     private final Semaphore open = new Semaphore(OPEN_MAX);
 
-    ForwardedCalls(Replica replica, Supplier<CopyForwarder> forwarder, Executor threads) {
-        this.replica = replica;
+    /// @param read starts a linearizable read
+    ForwardedCalls(Supplier<MemberView> member, Consumer<Reply<StoreView>> read, Supplier<CopyForwarder> forwarder, Executor threads) {
+        this.member = member;
+        this.read = read;
         this.forwarder = forwarder;
         this.threads = threads;
     }
@@ -38,7 +43,7 @@ final class ForwardedCalls {
     /// @param locally runs instead of the reply if the copy has stopped forwarding, and the source has not applied the command
     void write(Requester requester, Command command, boolean hasRequestId, Reply<CommandResult> reply, Runnable locally) {
         Reply<WriteResult> positioned = reply.after(result -> {
-            StoreState now = replica.view().store();
+            StoreState now = member.get().store();
             CommandResult answer = new CommandResult(now.appliedIndex(), now.position().term(), result);
             if (result instanceof WriteResult.WriteRefused) {
                 confirmRefusal(answer, reply, locally);
@@ -64,9 +69,9 @@ final class ForwardedCalls {
     /// If this cluster has taken over during the call, it may have a lease or key that the source lacks, so it must answer itself. The
     /// ReadIndex covers a takeover that this member has not applied yet.
     private <T> void confirmRefusal(T refusal, Reply<T> reply, Runnable locally) {
-        replica.requests().read(false, reply.after((StoreView view) -> {
+        read.accept(reply.after((StoreView view) -> {
             view.close();
-            if (replica.view().store().isCopy()) {
+            if (member.get().store().isCopy()) {
                 reply.ok(refusal);
             } else {
                 locally.run();

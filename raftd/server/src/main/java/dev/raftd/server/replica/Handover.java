@@ -1,5 +1,6 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.condition.Conditions;
 import dev.raftd.condition.Effects;
 import dev.raftd.condition.MemberCondition;
 import dev.raftd.raft.RawNode;
@@ -12,21 +13,25 @@ final class Handover {
     /// member has all committed entries, it wins and leads until another member has caught up.
     private static final int AVOID_LEADING_TIMEOUTS = 8;
 
-    private final ReadyProcessor processor;
+    private final LoopState state;
+    private final Conditions conditions;
+    private final Inbox inbox;
     private final ReplicaConfig config;
     private final long self;
     private final RawNode raft;
     private int transferCount;
 
-    Handover(ReadyProcessor processor, ReplicaConfig config, RawNode raft) {
-        this.processor = processor;
-        this.config = config;
-        this.raft = raft;
+    Handover(ReplicaParts parts, LoopState state) {
+        this.state = state;
+        conditions = parts.instruments().conditions();
+        inbox = parts.inbox();
+        config = parts.config();
+        raft = parts.raft();
         self = config.self().id();
     }
 
     private boolean avoidsLeading() {
-        return processor.conditions.any(Effects::leadsLast);
+        return conditions.any(Effects::leadsLast);
     }
 
     /// The active voter with the most up-to-date log, other than this member; 0 if there is none. See also [#nextInTurn].
@@ -38,7 +43,7 @@ final class Handover {
         long[] bestId = {0};
         long[] bestMatch = {0};
         raft.withProgress((id, progress) -> {
-            if (id != self && !progress.isLearner() && processor.isActive(id) && progress.match() >= bestMatch[0]) {
+            if (id != self && !progress.isLearner() && inbox.isActive(id, state.tick()) && progress.match() >= bestMatch[0]) {
                 bestId[0] = id;
                 bestMatch[0] = progress.match();
             }
@@ -55,7 +60,7 @@ final class Handover {
                 active.add(id);
             }
         });
-        List<Long> correct = processor.conditions.first(Effects.DIVERGED::equals) instanceof MemberCondition.Diverged diverged
+        List<Long> correct = conditions.first(Effects.DIVERGED::equals) instanceof MemberCondition.Diverged diverged
                 ? active.stream().filter(diverged.majority()::contains).toList()
                 : List.of();
         List<Long> candidates = correct.isEmpty() ? active : correct;
@@ -64,7 +69,7 @@ final class Handover {
 
     /// Transfers leadership if another member can take over.
     void transferLeadership() {
-        long to = processor.view().leads() ? successor() : 0;
+        long to = state.view().leads() ? successor() : 0;
         if (to != 0) {
             transferCount++;
             raft.transferLeader(to);
@@ -78,7 +83,7 @@ final class Handover {
         }
         raft.setRandomizedElectionTimeout(AVOID_LEADING_TIMEOUTS * config.timing().electionTicks());
         // not at a fixed period: that could coincide with the quorum check, after which no member counts as active
-        if (processor.view().leads() && raft.basicStatus().leadTransferee() == 0) {
+        if (state.view().leads() && raft.basicStatus().leadTransferee() == 0) {
             transferLeadership();
         }
     }

@@ -3,37 +3,38 @@ package dev.raftd.server.replica;
 import dev.raftd.raft.RawNode;
 import dev.raftd.raft.StepResult;
 import dev.raftd.raftpb.ConfState;
+import dev.raftd.raftpb.Message;
 import dev.raftd.server.store.members.MemberView;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// Connects [LeaderFailover] and [LeaderTimeout] to the rest of the member. Confined to the raft loop, except for [#expectsLeader].
+/// Connects [LeaderFailover] and [LeaderTimeout] to the rest of the member. Confined to the raft loop, unless a method says otherwise.
 final class LeaderMonitor implements LeaderFailover.Host {
     /// The term of the entries that add the founders. The first election has the next one.
     private static final long FOUNDING_TERM = 1;
 
     private final long self;
     private final RawNode raft;
-    private final ReadyProcessor processor;
+    private final RaftLoop loop;
     private final Inbox inbox;
     private final Transport transport;
-    private final Executor loop;
+    private final Executor later;
     private final BooleanSupplier isFitToLead;
     private final LeaderTimeout timeout;
-    final LeaderFailover failover;
+    private final LeaderFailover failover;
     /// The leader after the last turn.
     private long lastLeader;
     private boolean isFounding;
 
-    /// @param loop runs a task on the raft loop later
-    LeaderMonitor(ReadyProcessor.ReplicaParts parts, ReadyProcessor processor, Executor loop, BooleanSupplier isFitToLead) {
+    /// @param later runs a task on the raft loop later
+    LeaderMonitor(ReplicaParts parts, RaftLoop loop, Executor later, BooleanSupplier isFitToLead) {
         self = parts.config().self().id();
         raft = parts.raft();
         inbox = parts.inbox();
         transport = parts.transport();
-        this.processor = processor;
         this.loop = loop;
+        this.later = later;
         this.isFitToLead = isFitToLead;
         timeout = new LeaderTimeout(self, parts.config().timing(), raft, inbox::lastHeardTick);
         failover = new LeaderFailover(self, parts.config().timing(), raft, this);
@@ -43,13 +44,13 @@ final class LeaderMonitor implements LeaderFailover.Host {
     ///
     /// @return whether the core received an input
     boolean run(long nowNanos) {
-        MemberView view = processor.view();
+        MemberView view = loop.view();
         if (view.leader() != lastLeader && view.leader() != 0 && view.leader() != self) {
             // the requests for pre-votes that the peers ignored before say nothing about the links
             transport.restartSilenceTimers();
         }
         lastLeader = view.leader();
-        timeout.run(view, processor.tick(), isFitToLead.getAsBoolean());
+        timeout.run(view, loop.tick(), isFitToLead.getAsBoolean());
         return failover.run(nowNanos) || startFirstElection(view);
     }
 
@@ -73,35 +74,57 @@ final class LeaderMonitor implements LeaderFailover.Host {
         return failover.hasStream(peer) && transport.links().stream().anyMatch(link -> link.peer() == peer && link.connected());
     }
 
-    /// See [Requests#expectsLeader]. Any thread.
+    /// Whether this member has a leader, or expects one soon. Any thread.
     boolean expectsLeader() {
         // in this order, because a member that wins the election publishes its view before it ends the expectation
-        return timeout.isElectionExpected(processor.tick()) || (processor.view().leader() != 0 && !processor.isWithdrawn());
+        return timeout.isElectionExpected(loop.tick()) || (loop.view().leader() != 0 && !loop.isWithdrawn());
+    }
+
+    /// See [LeaderFailover#dueNanos].
+    long dueNanos(long nextTickNanos) {
+        return failover.dueNanos(nextTickNanos);
+    }
+
+    /// See [LeaderFailover#admitsPreVote]. Any thread.
+    boolean admitsPreVote(Message request, long nowNanos) {
+        return failover.admitsPreVote(request, nowNanos);
+    }
+
+    void streamOpened(long peer) {
+        failover.streamOpened(peer);
+    }
+
+    void streamEnded(long peer) {
+        failover.streamEnded(peer);
+    }
+
+    void exitAnnounced(long peer, long nowNanos) {
+        failover.exitAnnounced(peer, nowNanos);
     }
 
     @Override
     public ConfState conf() {
-        return processor.view().conf();
+        return loop.view().conf();
     }
 
     @Override
     public boolean mayLead() {
-        return isFitToLead.getAsBoolean() && processor.view().isVoter(self);
+        return isFitToLead.getAsBoolean() && loop.view().isVoter(self);
     }
 
     @Override
     public long silentTicks(long peer) {
-        return processor.tick() - inbox.lastHeardTick(peer);
+        return loop.tick() - inbox.lastHeardTick(peer);
     }
 
     @Override
     public void probe(long peer, Runnable refused) {
-        transport.probe(peer, () -> loop.execute(refused));
+        transport.probe(peer, () -> later.execute(refused));
     }
 
     @Override
     public void leaderDown(String reason) {
-        processor.events().leaderDown(reason);
+        loop.leaderDown(reason);
         inbox.markDown(raft.basicStatus().lead());
         timeout.rankAgain();
         transport.restartSilenceTimers();

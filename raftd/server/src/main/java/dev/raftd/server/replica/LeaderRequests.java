@@ -24,15 +24,15 @@ final class LeaderRequests {
     }
 
     private final ReplicaConfig config;
-    private final ReadyProcessor processor;
-    private final RequestQueue loop;
+    private final RaftLoop loop;
+    private final RequestQueue queue;
     private final PeerProbe probe;
     private final Executor background;
 
-    LeaderRequests(ReplicaConfig config, ReadyProcessor processor, RequestQueue loop, PeerProbe probe, Executor background) {
+    LeaderRequests(ReplicaConfig config, RaftLoop loop, RequestQueue queue, PeerProbe probe, Executor background) {
         this.config = config;
-        this.processor = processor;
         this.loop = loop;
+        this.queue = queue;
         this.probe = probe;
         this.background = background;
     }
@@ -49,12 +49,12 @@ final class LeaderRequests {
     /// meanwhile.
     private void assess(MemberChange change, Reply<?> reply, Consumer<ChangeAssessment> action) {
         asLeader(reply, raft -> {
-            ChangeAssessment first = processor.rules().assess(change);
+            ChangeAssessment first = loop.rules().assess(change);
             if (change instanceof MemberChange.MemberToAdd newMember && newMember.probed() && first.refusal() == null) {
                 background.execute(() -> {
                     PeerProbe.ProbeResult found = probe.probe(newMember.peerUrl());
-                    asLeader(reply, again -> action.accept(PeerUrlCheck.apply(processor.rules().assess(change), newMember, found,
-                            config.self().clusterId(), processor.view())));
+                    asLeader(reply, again -> action.accept(PeerUrlCheck.apply(loop.rules().assess(change), newMember, found,
+                            config.self().clusterId(), loop.view())));
                 });
             } else {
                 action.accept(first);
@@ -69,13 +69,13 @@ final class LeaderRequests {
         } else {
             MemberChange change = assessed.change();
             String next = change instanceof MemberChange.MemberToAdd ? assessed.note() : null;
-            processor.changes().propose(change.proposal(), next, reply, processor.deadline(), receivedNanos);
+            loop.change(change.proposal(), next, reply, receivedNanos);
         }
     }
 
     void transfer(long to, Reply<TransferResponse> reply) {
         asLeader(reply, raft -> {
-            MemberView view = processor.view();
+            MemberView view = loop.view();
             if (to == config.self().id()) {
                 reply.ok(new TransferResponse(to, view.term()));
             } else if (!view.isVoter(to)) {
@@ -83,15 +83,14 @@ final class LeaderRequests {
                 reply.failed(Failure.notApplied(code, MemberIds.member(to)
                         + (view.isLearner(to) ? " is a learner and cannot lead" : " does not exist")));
             } else {
-                processor.transfers().add(to, reply, processor.tick() + config.timing().electionTicks());
-                raft.transferLeader(to);
+                loop.transfer(to, reply);
             }
         });
     }
 
     private void asLeader(Reply<?> reply, Consumer<RawNode> action) {
-        loop.submit(reply, raft -> {
-            MemberView view = processor.view();
+        queue.submit(reply, raft -> {
+            MemberView view = loop.view();
             if (view.leads()) {
                 action.accept(raft);
             } else if (view.leader() == 0) {

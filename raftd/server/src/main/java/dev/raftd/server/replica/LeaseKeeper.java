@@ -5,11 +5,9 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.server.base.reply.Failure;
 import dev.raftd.server.base.reply.Reply;
 import dev.raftd.server.base.reply.Result;
-import dev.raftd.server.insight.space.ExpiryCounter;
 import dev.raftd.server.replica.lease.CheckpointSchedule;
-import dev.raftd.server.replica.lease.LeaseClock;
 import dev.raftd.server.replica.lease.LeaseClock.LeaseTime;
-import dev.raftd.server.replica.lease.LeaseHolds;
+import dev.raftd.server.replica.lease.LeaseClock;
 import dev.raftd.server.store.kv.Command;
 import dev.raftd.server.store.kv.FollowState;
 import dev.raftd.server.store.kv.Lease;
@@ -23,25 +21,30 @@ import org.jspecify.annotations.Nullable;
 
 /// Renews leases, and proposes their expiries and checkpoints. Confined to the raft loop.
 final class LeaseKeeper {
-    private final ReadyProcessor processor;
     private final LeaseClock leases;
+    private final LoopState state;
+    private final LoopAdmission admission;
+    private final LoopRequests requests;
     private boolean hasRefused;
     /// Lease requests of this turn. They run after the turn's ticks: if the process was paused, the tick counter is outdated until then.
     private final List<Runnable> leaseRequests = new ArrayList<>();
 
-    LeaseKeeper(ReadyProcessor processor, LeaseClock leases) {
-        this.processor = processor;
+    LeaseKeeper(LeaseClock leases, LoopState state, LoopAdmission admission, LoopRequests requests) {
         this.leases = leases;
+        this.state = state;
+        this.admission = admission;
+        this.requests = requests;
     }
 
-    /// Thread-safe.
-    ExpiryCounter expiries() {
-        return leases.expiries();
-    }
-
-    /// Thread-safe.
-    LeaseHolds holds() {
-        return leases.holds();
+    /// Starts the clock of the leases, unless it runs already or this member must not own it.
+    void startClock() {
+        MemberView view = state.view();
+        // an unapplied entry of an earlier term could be the renewal that removes a lease's checkpoint; a copy's leases have no clock
+        if (state.isEstablishedLeader() && leases.checkpoints() == null && !view.store().isCopy()) {
+            try (StoreView store = view.reader().get()) {
+                leases.lead(view.term(), store.leases(), store.leaseCheckpoints());
+            }
+        }
     }
 
     /// Queues the expiries that are due. It also runs after each turn, so that a mass expiry is not limited to one batch per tick.
@@ -49,7 +52,7 @@ final class LeaseKeeper {
     /// @return whether the next turn has new expiries to propose
     boolean expire() {
         // a leader that rejects renewals, or whose store is wrong, must not delete keys
-        if (!processor.mayChangeData()) {
+        if (!admission.mayChangeData()) {
             hasRefused = true;
             return false;
         }
@@ -57,24 +60,24 @@ final class LeaseKeeper {
             // the leases get the time that a new leader would give them
             hasRefused = false;
             leases.follow();
-            var _ = leases.ticked(processor.tick());
-            processor.startLeaseClock();
+            var _ = leases.ticked(state.tick());
+            startClock();
         }
-        FollowState follow = processor.view().store().follow();
-        List<Lease> expired = follow == null ? leases.ticked(processor.tick()) : leases.ticked(processor.tick(), follow::inherits);
+        FollowState follow = state.view().store().follow();
+        List<Lease> expired = follow == null ? leases.ticked(state.tick()) : leases.ticked(state.tick(), follow::inherits);
         // the store rejects expiries during a CORRUPT alarm, so they would only fill the log
-        if (expired.isEmpty() || processor.view().store().corruptAlarm()) {
+        if (expired.isEmpty() || state.view().store().corruptAlarm()) {
             return false;
         }
         checkOwnsClock();
         expired.forEach(
-                lease -> processor.propose(new Command.ExpireLease(lease.id(), lease.grantIndex(), processor.view().term()), answer -> {}));
+                lease -> requests.propose(new Command.ExpireLease(lease.id(), lease.grantIndex(), state.view().term()), answer -> {}));
         return true;
     }
 
     /// Only the leader of the term in which the clock started decides about leases. On a copy, only the source does.
     private void checkOwnsClock() {
-        MemberView view = processor.view();
+        MemberView view = state.view();
         CheckpointSchedule schedule = leases.checkpoints();
         Invariant.check(schedule != null && view.leads() && schedule.term() == view.term() && !view.store().isCopy(),
                 "this member decides about leases in term %d without owning their clock", view.term());
@@ -88,10 +91,10 @@ final class LeaseKeeper {
         if (schedule == null) {
             return false;
         }
-        Command checkpoint = schedule.due(processor.tick(), !processor.mayChangeData() || processor.view().store().corruptAlarm());
+        Command checkpoint = schedule.due(state.tick(), !admission.mayChangeData() || state.view().store().corruptAlarm());
         if (checkpoint != null) {
             checkOwnsClock();
-            processor.propose(checkpoint, answer -> schedule.completed(
+            requests.propose(checkpoint, answer -> schedule.completed(
                     answer instanceof Result.Ok<CommandResult>(CommandResult done) && done.result() instanceof WriteResult.Applied));
         }
         return checkpoint != null;
@@ -106,19 +109,19 @@ final class LeaseKeeper {
 
     @SuppressWarnings("NullAway") // it does not see that the type argument is nullable
     private void confirmedLease(long id, boolean renew, Reply<@Nullable LeaseTime> reply) {
-        long since = processor.tick();
-        long term = processor.view().term();
-        processor.read(confirmed -> {
+        long since = state.tick();
+        long term = state.view().term();
+        requests.read(confirmed -> {
             switch (confirmed) {
                 case Result.Ok<StoreView>(StoreView store) -> {
-                    Lease copied = processor.view().store().isCopy() ? store.lease(id) : null;
+                    Lease copied = state.view().store().isCopy() ? store.lease(id) : null;
                     store.close();
-                    if (processor.view().store().isCopy()) {
+                    if (state.view().store().isCopy()) {
                         // only the source knows the remaining time, and a promotion grants all of it
                         reply.answer(renew
                                 ? new Result.Failed<>(KeyWriteReply.READ_ONLY)
                                 : new Result.Ok<>(copied == null ? null : new LeaseTime(id, copied.ttlSeconds(), copied.ttlSeconds())));
-                    } else if (!processor.view().leads() || processor.view().term() != term) {
+                    } else if (!state.view().leads() || state.view().term() != term) {
                         reply.failed(Failure.notApplied(ErrorCode.LEADER_CHANGED, "the leader changed during the lease lookup"));
                     } else if (renew && leases.renew(id, since)) {
                         leases.whenRenewalIsSafe(id, isSafe -> {
@@ -143,8 +146,8 @@ final class LeaseKeeper {
         Lease expiring = leases.expiring(id);
         if (expiring == null) {
             reply.ok(leases.time(id));
-        } else if (!processor.view().store().corruptAlarm()) {
-            processor.propose(new Command.ExpireLease(id, expiring.grantIndex(), processor.view().term()), _ -> {
+        } else if (!state.view().store().corruptAlarm()) {
+            requests.propose(new Command.ExpireLease(id, expiring.grantIndex(), state.view().term()), _ -> {
                 if (exists(expiring)) {
                     reply.failed(Failure.notApplied(ErrorCode.LEADER_CHANGED, "the leader could not commit the expiry of the lease"));
                 } else {
@@ -160,7 +163,7 @@ final class LeaseKeeper {
     }
 
     private boolean exists(Lease lease) {
-        try (StoreView store = processor.view().reader().get()) {
+        try (StoreView store = state.view().reader().get()) {
             return lease.equals(store.lease(lease.id()));
         }
     }

@@ -207,14 +207,14 @@ public final class LossClaims {
             }
         } catch (StorageException e) {
             if (e.code() != StorageException.StorageFault.NO_SPACE) {
-                replica.fatal.halt(e);
+                replica.fatal().halt(e);
             }
         }
     }
 
     /// A peer has other data under this cluster's id.
     public synchronized void secondClusterSeen(long witness) {
-        seenTick = replica.processor.tick();
+        seenTick = replica.tick();
         // with several witnesses, the alarm keeps its text
         seenWitness = seenWitness == 0 ? witness : seenWitness;
         replica.conditions().raise(new MemberCondition.SecondCluster(seenWitness));
@@ -234,13 +234,13 @@ public final class LossClaims {
 
     /// Ends the alarm about a second cluster once its witnesses have stopped.
     synchronized void endIfQuiet() {
-        if ((replica.processor.tick() - seenTick) * replica.config.timing().tickMillis() > QUIET_MILLIS) {
+        if ((replica.tick() - seenTick) * replica.config().timing().tickMillis() > QUIET_MILLIS) {
             seenWitness = 0;
             replica.conditions().clear(Effects.SECOND_CLUSTER);
         }
     }
 
     private long self() {
-        return replica.config.self().id();
+        return replica.config().self().id();
     }
 }

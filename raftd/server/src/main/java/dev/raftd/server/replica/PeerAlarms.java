@@ -11,6 +11,7 @@ import dev.raftd.server.store.log.Verdicts;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongPredicate;
 
@@ -32,17 +33,19 @@ final class PeerAlarms {
     private final long quietTicks;
     private final Conditions conditions;
     private final Verdicts verdicts;
-    private final Replica.ReplicaEnvironment environment;
+    private final Executor background;
+    private final FatalHandler fatal;
     private final AtomicBoolean isLossStored = new AtomicBoolean();
     /// The open alarms, by kind and then by affected member.
     private final Map<Effects, TreeMap<Long, PeerAlarm>> openAlarms = new TreeMap<>();
 
-    PeerAlarms(long self, long tickMillis, Conditions conditions, Verdicts verdicts, Replica.ReplicaEnvironment environment) {
+    PeerAlarms(long self, long tickMillis, Conditions conditions, Verdicts verdicts, Executor background, FatalHandler fatal) {
         this.self = self;
         this.conditions = conditions;
         quietTicks = Math.ceilDiv(QUIET_MILLIS, tickMillis);
         this.verdicts = verdicts;
-        this.environment = environment;
+        this.background = background;
+        this.fatal = fatal;
         String loss = verdicts.read(Verdicts.Kind.ENTRIES_MISSING);
         if (loss != null) {
             isLossStored.set(true);
@@ -78,7 +81,7 @@ final class PeerAlarms {
     private void entriesMissing(String detail, long tick) {
         raise(self, tick, new MemberCondition.EntriesMissing(detail));
         if (isLossStored.compareAndSet(false, true)) {
-            environment.background().execute(() -> storeLoss(detail));
+            background.execute(() -> storeLoss(detail));
         }
     }
 
@@ -89,7 +92,7 @@ final class PeerAlarms {
             if (e.code() == StorageException.StorageFault.NO_SPACE) {
                 isLossStored.set(false);
             } else {
-                environment.fatal().halt(e);
+                fatal.halt(e);
             }
         }
     }

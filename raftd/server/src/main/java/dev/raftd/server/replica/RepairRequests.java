@@ -16,42 +16,42 @@ import java.util.TreeMap;
 /// Answers members that ask for a new id, and proposes what [RepairRules] decides. Confined to the raft loop.
 final class RepairRequests {
     private final ReplicaConfig config;
-    private final ReadyProcessor processor;
+    private final RaftLoop loop;
     private final Inbox inbox;
     /// For each learner, the tick at which this leader began to expect messages from it.
     private final Map<Long, Long> expectedSinceTicks = new TreeMap<>();
     private long term;
 
-    RepairRequests(ReplicaConfig config, ReadyProcessor processor, Inbox inbox) {
+    RepairRequests(ReplicaConfig config, RaftLoop loop, Inbox inbox) {
         this.config = config;
-        this.processor = processor;
+        this.loop = loop;
         this.inbox = inbox;
     }
 
     RepairAnswer answer(RepairRequest request, RepairRules.RepairPolicy policy) {
-        MemberView view = processor.view();
-        if (!processor.leadsWithCurrentMembers()) {
+        MemberView view = loop.view();
+        if (!loop.leadsWithCurrentMembers()) {
             return RepairAnswer.waiting("the leader is changing");
         }
-        if (!view.conf().votersOutgoing().isEmpty() || processor.changes().pending(view.store().appliedIndex()) != null) {
+        if (!view.conf().votersOutgoing().isEmpty() || loop.isChangePending()) {
             return RepairAnswer.waiting("a membership change is in progress");
         }
         expectedSinceTicks.keySet().removeIf(id -> term != view.term() || !view.isLearner(id));
         term = view.term();
-        RepairRules.RepairDecision decision = new RepairRules(policy, view, id -> inbox.isActive(id, processor.tick()), this::silentMillis,
+        RepairRules.RepairDecision decision = new RepairRules(policy, view, loop::isActive, this::silentMillis,
                 config.timing().clock().millis() / 1_000).decide(request);
         MemberChange change = decision.change();
         if (change == null) {
             return decision.answer();
         }
-        ChangeRules rules = processor.rules();
+        ChangeRules rules = loop.rules();
         Failure refusal = rules.assess(change).refusal();
         if (refusal != null) {
             return RepairAnswer.waiting(refusal.detail());
         }
         config.logger().log(Logger.Level.WARN, "self-repair: " + change.description());
         // the member learns the outcome from its next request
-        processor.changes().propose(change.proposal(), null, _ -> {}, processor.deadline(), 0);
+        loop.change(change.proposal(), null, _ -> {}, 0);
         return decision.answer();
     }
 
@@ -65,7 +65,7 @@ final class RepairRequests {
     }
 
     private long silentMillis(long learner) {
-        long since = Math.max(expectedSinceTicks.computeIfAbsent(learner, _ -> processor.tick()), inbox.lastHeardTick(learner));
-        return (processor.tick() - since) * config.timing().tickMillis();
+        long since = Math.max(expectedSinceTicks.computeIfAbsent(learner, _ -> loop.tick()), inbox.lastHeardTick(learner));
+        return (loop.tick() - since) * config.timing().tickMillis();
     }
 }

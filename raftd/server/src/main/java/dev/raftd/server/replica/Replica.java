@@ -24,8 +24,8 @@ import dev.raftd.server.insight.inspect.Inspector;
 import dev.raftd.server.insight.inspect.Instruments;
 import dev.raftd.server.insight.inspect.Observation;
 import dev.raftd.server.insight.inspect.ObservedMember;
-import dev.raftd.server.insight.journey.JourneyRecorder;
 import dev.raftd.server.insight.journey.JourneyRecorder.DurableBatch;
+import dev.raftd.server.insight.journey.JourneyRecorder;
 import dev.raftd.server.insight.space.ExpiryCounter;
 import dev.raftd.server.lifecycle.repair.RepairAnswer;
 import dev.raftd.server.lifecycle.repair.RepairRequest;
@@ -99,28 +99,27 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     private final HashRing hashes;
     private final Inspector inspector;
     private final Transport transport;
-    final PeerCalls peerCalls;
+    private final PeerCalls peerCalls;
     final LogWriter writer;
     final StoredValues values;
     private final DiskMaintenance maintenance;
     final SnapshotGate gate;
     final RawNode raft;
-    final ReadyProcessor processor;
+    final RaftLoop loop;
     final Node node;
     private final Inbox inbox;
-    final LeaderMonitor monitor;
+    private final LeaderMonitor monitor;
     private final StateComparison comparison;
     private final RequestLimiter limiter;
     final ClientRequests requests;
     private final RepairRequests repairs;
-    final ReplicaListeners listeners;
+    private final ReplicaListeners listeners;
     private final SpareStore spare;
-    final FatalHandler fatal;
-    /// When a leader's heartbeat last arrived after this member had lost its directory.
-    volatile long ignoredLeaderTick;
+    private final FatalHandler fatal;
+    private volatile long ignoredLeaderTick;
     /// Completed once there are no pending requests.
     private volatile @Nullable CompletableFuture<Void> allAnswered;
-    private volatile @Nullable Thread loop;
+    private volatile @Nullable Thread loopThread;
     private final long committedAtStartup;
     private final CompletableFuture<Void> recovered = new CompletableFuture<>();
 
@@ -149,12 +148,12 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
             limiter.addTo(environment.budgets);
         }
         fatal = environment.fatal;
-        values = new StoredValues(log, stored.snapshots(), config.history().values(), environment, counters.valueReads);
+        values = new StoredValues(log, stored.snapshots(), config.history().values(), counters.valueReads, background, fatal, nanoTime);
         SnapshotFiles files = new SnapshotFiles(stored.snapshots(), values);
         StartingStore start = StartingStore.load(stored, files, values, preloaded);
         KvStore store = start.store();
         hashes = new HashRing(store.appliedIndex(), store.hash());
-        PeerAlarms peerAlarms = new PeerAlarms(self, config.timing().tickMillis(), conditions, stored.verdicts(), environment);
+        PeerAlarms peerAlarms = new PeerAlarms(self, config.timing().tickMillis(), conditions, stored.verdicts(), background, fatal);
         inbox = new Inbox(self, config.timing().electionTicks(), counters, peerAlarms, journeys);
         gate = new SnapshotGate(log, start.conf(), conditions);
         raft = core.rawNode(instruments.recorder(), gate, store.appliedIndex(), bootstrap.founders());
@@ -174,28 +173,29 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         maintenance = new DiskMaintenance(stored, background, fatal, config.timing().clock());
         Backups backups = new Backups(files, compactor, background, config.limits().requestTimeoutTicks(),
                 Long.parseUnsignedLong(config.self().clusterId(), 16), conditions);
-        ReadyProcessor.ReplicaParts parts = new ReadyProcessor.ReplicaParts(config, raft,
-                new ReadyProcessor.DiskParts(gate, writer, compactor, index, backups, maintenance), transport, inbox, instruments, fatal,
+        ReplicaParts parts = new ReplicaParts(config, raft,
+                new ReplicaParts.DiskParts(gate, writer, compactor, index, backups, maintenance), transport, inbox, instruments, fatal,
                 environment.removed, listeners);
-        processor = new ReadyProcessor(parts, store, hashes, start.conf(), bootstrap.peerUrls());
+        loop = new RaftLoop(parts, store, hashes, start.conf(), bootstrap.peerUrls());
         comparison = new StateComparison(config.self(), this::view, hashes, conditions, stored.verdicts());
-        requests = new ClientRequests(this, limiter, files, environment);
-        repairs = new RepairRequests(config, processor, inbox);
-        monitor = new LeaderMonitor(parts, processor, this::runOnLoop, this::isFitToLead);
-        node = new Node(NodeConfig.of(config.timing().tickNanos()), raft, processor,
-                () -> WakeUpBatch.atEnd(() -> LockSupport.unpark(loop)));
+        repairs = new RepairRequests(config, loop, inbox);
+        monitor = new LeaderMonitor(parts, loop, this::runOnLoop, this::isFitToLead);
+        node = new Node(NodeConfig.of(config.timing().tickNanos()), raft, loop.handler(),
+                () -> WakeUpBatch.atEnd(() -> LockSupport.unpark(loopThread)));
         inspector = new Inspector(
                 new Inspector.MemberSettings(config.self(), config.timing().tickMillis(), config.timing().electionTicks(),
                         config.limits().flow().uncommittedBytes(),
                         config.limits().flow().inflightMessages()),
                 this, instruments, log, background, nanoTime, config.timing().clock(), listeners.reports());
+        requests = new ClientRequests(parts, loop, node, limiter,
+                new ClientRequests.Services(files, peerCalls, inspector, monitor::expectsLeader, environment.probe, background, nanoTime));
         conditions.listen((effects, _, isActive) -> {
             if (isActive && (effects.refuses() || effects.handsOver())) {
-                runOnLoop(() -> processor.conditionRaised(effects));
+                runOnLoop(() -> loop.conditionRaised(effects));
             }
         });
         // the transport may call this replica from now on
-        processor.updatePeers();
+        loop.updatePeers();
     }
 
     /// Handles the log writer's results.
@@ -208,7 +208,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         @Override
         public void send(Message response) {
             counters.messagesSent.increment();
-            transport.send(PreVoteHints.add(response, processor.view(), log::term));
+            transport.send(PreVoteHints.add(response, loop.view(), log::term));
         }
 
         @Override
@@ -235,7 +235,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
             runOnLoop(() -> {
                 // first, because the views of the replaced store need the share next
                 spare.endSnapshot();
-                processor.installed(store, metadata);
+                loop.installed(store, metadata);
             });
         }
 
@@ -246,7 +246,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
             } else {
                 conditions.clear(Effects.DISK_FULL);
             }
-            runOnLoop(() -> processor.diskFull(now));
+            runOnLoop(() -> loop.diskFull(now));
         }
 
         @Override
@@ -256,7 +256,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     }
 
     private boolean isFitToLead() {
-        return recovered.isDone() && processor.isOpen() && !conditions.any(Effects::handsOver);
+        return recovered.isDone() && loop.isOpen() && !conditions.any(Effects::handsOver);
     }
 
     void runOnLoop(Runnable action) {
@@ -265,7 +265,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
 
     /// Changes the faults of `raftctl dev`, on the raft loop. No request may lead here.
     public void inject(Consumer<InjectedFaults> change) {
-        runOnLoop(() -> change.accept(processor.faults));
+        runOnLoop(() -> change.accept(loop.faults()));
     }
 
     // the raft loop
@@ -276,7 +276,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         boolean more = turn(nowNanos);
         instruments.loop().turnEnds(nanoTime.getAsLong());
         CompletableFuture<Void> waiter = allAnswered;
-        if (waiter != null && limiter.writesWaiting() == 0 && limiter.readsWaiting() == 0 && !processor.changes().isWaiting()) {
+        if (waiter != null && limiter.writesWaiting() == 0 && limiter.readsWaiting() == 0 && !loop.hasWaitingChange()) {
             waiter.complete(null);
         }
         return more;
@@ -284,18 +284,16 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
 
     /// When the next turn is due if no event arrives.
     long nextTurnNanos() {
-        return monitor.failover.dueNanos(node.nextTickNanos());
+        return monitor.dueNanos(node.nextTickNanos());
     }
 
     /// If the turn fails, saves the recording, whose last event shows the cause.
     private boolean turn(long nowNanos) {
         try {
             boolean more = node.runOnce(nowNanos);
-            more |= processor.leases().expire();
-            more |= processor.leases().checkpoint();
+            more |= loop.maintainLeases();
             more |= endRecovery();
-            more |= processor.takeWindowOpened();
-            more |= processor.backlogs.step();
+            more |= loop.continueSending();
             return monitor.run(nowNanos) || more;
         } catch (RuntimeException | Error failure) {
             recordCrash(failure);
@@ -307,12 +305,12 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     ///
     /// @return whether this member started a campaign, which leaves more work to do
     private boolean endRecovery() {
-        MemberView now = processor.view();
+        MemberView now = loop.view();
         if (recovered.isDone()) {
             return false;
         }
         boolean isComplete = now.store().appliedIndex() >= committedAtStartup;
-        if (processor.tick() > 0) {
+        if (loop.tick() > 0) {
             // Do not campaign during a long replay: each campaign makes the core search all unapplied entries for configuration changes.
             ReplicaConfig.ReplicaTiming timing = config.timing();
             raft.setRandomizedElectionTimeout(isComplete ? timing.electionTimeouts().next(timing.electionTicks()) : Integer.MAX_VALUE);
@@ -325,7 +323,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
             comparison.keepVerdict();
         }
         // a start from a snapshot may have applied no entry, and clients can arrive before the first tick
-        processor.upkeep.reportOutdated(now.store());
+        loop.reportOutdated(now.store());
         recovered.complete(null);
         boolean isOnlyVoter = now.isVoter(self) && now.conf().voters().size() == 1 && now.conf().votersOutgoing().isEmpty();
         if (isOnlyVoter) {
@@ -364,25 +362,24 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
 
     /// Sets the thread that runs the turns, which is woken when there is work.
     void setLoopThread(Thread thread) {
-        loop = thread;
+        loopThread = thread;
     }
 
     /// The last published state. Thread-safe.
     public MemberView view() {
-        return processor.view();
+        return loop.view();
     }
 
     /// Transfers leadership if this member leads. Completes when another member leads, or after an election timeout without a new leader.
     CompletableFuture<Void> transferLeadership() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         runOnLoop(() -> {
-            long to = processor.view().leads() ? processor.handover().successor() : 0;
+            long to = loop.view().leads() ? loop.successor() : 0;
             if (to == 0) {
                 done.complete(null);
                 return;
             }
-            processor.transfers().add(to, answer -> done.complete(null), processor.tick() + config.timing().electionTicks());
-            raft.transferLeader(to);
+            loop.transfer(to, _ -> done.complete(null));
         });
         return done;
     }
@@ -414,18 +411,18 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     public boolean received(Message message) {
         counters.messagesReceived.increment();
         instruments.traffic().received(message);
-        if (processor.isWithdrawn()) {
+        if (loop.isWithdrawn()) {
             if (message.type() == MessageType.MSG_HEARTBEAT) {
-                ignoredLeaderTick = processor.tick();
+                ignoredLeaderTick = loop.tick();
             }
             return true;
         }
-        if (message.type() == MessageType.MSG_PRE_VOTE && !monitor.failover.admitsPreVote(message, nanoTime.getAsLong())) {
-            LockSupport.unpark(loop);
+        if (message.type() == MessageType.MSG_PRE_VOTE && !monitor.admitsPreVote(message, nanoTime.getAsLong())) {
+            LockSupport.unpark(loopThread);
             return true;
         }
-        if (message.type() == MessageType.MSG_READ_INDEX && processor.archiveWait.isOn() && processor.view().leads()) {
-            return onLoop(_ -> processor.archiveWait.then(() -> deliver(message)));
+        if (message.type() == MessageType.MSG_READ_INDEX && loop.archiveWait().isOn() && loop.view().leads()) {
+            return onLoop(_ -> loop.archiveWait().then(() -> deliver(message)));
         }
         return deliver(message);
     }
@@ -433,27 +430,27 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     private boolean deliver(Message message) {
         // the followers do not know of that rollback, so the leader must not serve their clients
         if ((message.type() == MessageType.MSG_PROP || message.type() == MessageType.MSG_READ_INDEX)
-                && processor.upkeep.hasUnstoredLoss()) {
+                && loop.hasUnstoredLoss()) {
             return true;
         }
-        return peerCalls.received(message) || inbox.received(message, processor.view(), processor.tick(), node);
+        return peerCalls.received(message) || inbox.received(message, loop.view(), loop.tick(), node);
     }
 
     @Override
     public void streamOpened(long peer) {
-        runOnLoop(() -> monitor.failover.streamOpened(peer));
+        runOnLoop(() -> monitor.streamOpened(peer));
     }
 
     @Override
     public void streamEnded(long peer) {
-        runOnLoop(() -> monitor.failover.streamEnded(peer));
+        runOnLoop(() -> monitor.streamEnded(peer));
     }
 
     @Override
     public void exitAnnounced(long peer) {
         long nowNanos = nanoTime.getAsLong();
         // any client of the peer port can send notices, so they must not fill an unbounded queue
-        onLoop(_ -> monitor.failover.exitAnnounced(peer, nowNanos));
+        onLoop(_ -> monitor.exitAnnounced(peer, nowNanos));
     }
 
     @Override
@@ -473,17 +470,17 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
 
     @Override
     public void peerSupports(long peer, int level) {
-        processor.levels().announced(peer, level);
+        loop.peerSupports(peer, level);
     }
 
     /// Another member reports that this one was removed.
     public void removalConfirmedBy(long reportedBy) {
-        runOnLoop(() -> processor.removalConfirmedBy(reportedBy));
+        runOnLoop(() -> loop.removalConfirmedBy(reportedBy));
     }
 
     /// Reports the last committed entry that a member has acknowledged, or 0 if this member does not lead. May reply on the raft loop.
     public void acknowledgedIndex(long member, LongConsumer reply) {
-        if (!processor.view().leads() || !onLoop(raft -> reply.accept(RepairRequests.acknowledgedIndex(raft, member)))) {
+        if (!loop.view().leads() || !onLoop(raft -> reply.accept(RepairRequests.acknowledgedIndex(raft, member)))) {
             reply.accept(0);
         }
     }
@@ -497,13 +494,13 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
 
     /// Whether the id belongs to a removed member, according to this member's applied entries.
     public boolean isRemoved(long id) {
-        return processor.view().store().wasRemoved(id);
+        return loop.view().store().wasRemoved(id);
     }
 
     /// Whether this member will still know of the removal after a crash. A removed member shuts down as soon as others confirm its removal,
     /// but they might need its vote again if a crash made them forget the removal.
     public boolean isRemovedDurably(long id) {
-        long index = processor.view().store().removedAt(id);
+        long index = loop.view().store().removedAt(id);
         return index > 0 && index <= log.initialState().hardState().commit();
     }
 
@@ -518,12 +515,12 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
 
     /// The members in this member's store.
     public MembersResponse membersNow() {
-        return processor.view().members(config.self().clusterId());
+        return loop.view().members(config.self().clusterId());
     }
 
     /// Whether this member can serve all requests: it has a leader, its client URL is in the store, and no promotion is pending.
     public boolean isReady() {
-        MemberView now = processor.view();
+        MemberView now = loop.view();
         MemberInfo me = now.store().members().get(config.self().id());
         return now.leader() != 0 && me != null && isPublished() && !me.plannedRole().willBePromoted();
     }
@@ -543,26 +540,51 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
 
     /// Whether the store has the client URLs of this process.
     public boolean isPublished() {
-        MemberInfo me = processor.view().store().members().get(self);
+        MemberInfo me = loop.view().store().members().get(self);
         return me != null && config.clientUrls().equals(me.clientUrls());
     }
 
     public long leader() {
-        return processor.view().leader();
+        return loop.view().leader();
     }
 
     /// Whether old versions are compacted before they make puts fail.
     public boolean historyGivesWay() {
-        return processor.upkeep.historyGivesWay(view().store());
+        return loop.historyGivesWay(view().store());
     }
 
     public ExpiryCounter expiries() {
-        return processor.leases().expiries();
+        return loop.expiries();
     }
 
     /// Counters, alarms and other measurements.
     public Instruments instruments() {
         return instruments;
+    }
+
+    // for the checks of the directory, the address and lost data
+
+    public ReplicaConfig config() {
+        return config;
+    }
+
+    /// Ticks since startup.
+    public long tick() {
+        return loop.tick();
+    }
+
+    /// Whether this member has lost its directory and no longer exchanges messages.
+    public boolean isWithdrawn() {
+        return loop.isWithdrawn();
+    }
+
+    /// When a leader's heartbeat last arrived after this member had lost its directory.
+    public long ignoredLeaderTick() {
+        return ignoredLeaderTick;
+    }
+
+    public FatalHandler fatal() {
+        return fatal;
     }
 
     // store comparison
@@ -595,36 +617,36 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     public Observation observe() {
         Failure reason = requests.notServingReason();
         long now = nanoTime.getAsLong();
-        Evidence.Loop loop = instruments.loop().evidence(node.queued(), node.isFull(), now);
-        return new Observation(processor.view(), reason == null ? null : reason.code(), comparison.agreedIndex(),
-                new Observation.ClientsView(limiter.writesWaiting(), limiter.readsWaiting(), processor.watches()), loop,
+        Evidence.Loop turns = instruments.loop().evidence(node.queued(), node.isFull(), now);
+        return new Observation(loop.view(), reason == null ? null : reason.code(), comparison.agreedIndex(),
+                new Observation.ClientsView(limiter.writesWaiting(), limiter.readsWaiting(), loop.watches()), turns,
                 instruments.stalls().evidence(instruments.loop(), now),
                 new Observation.DiskView(maintenance.status(conditions.has(Effects.DISK_FULL)), log.stats(), writer.queued(),
-                        processor.stalledMillis(),
+                        loop.stalledMillis(),
                         new Observation.SpaceView(maintenance.fileBytes(), config.history().values().indexBytesMax(),
                                 values.cache().bytes())),
-                new Observation.PeersView(inbox.heard(processor.tick(), config.timing().tickMillis()), transport.links(),
+                new Observation.PeersView(inbox.heard(loop.tick(), config.timing().tickMillis()), transport.links(),
                         supportedLevel()));
     }
 
     @Override
     public Evidence.WaitingRequests waiting() {
-        return processor.waiting();
+        return loop.waiting();
     }
 
     /// The last published state of the store. Thread-safe; the caller must close the view.
     public StoreView store() {
-        return processor.view().reader().get();
+        return loop.view().reader().get();
     }
 
     /// The revision of the last published store. Thread-safe.
     public long revision() {
-        return processor.view().store().revision();
+        return loop.view().store().revision();
     }
 
     /// This member's current term. Thread-safe.
     public long term() {
-        return processor.view().term();
+        return loop.view().term();
     }
 
     @Override

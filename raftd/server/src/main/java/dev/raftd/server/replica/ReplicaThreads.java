@@ -35,7 +35,7 @@ public final class ReplicaThreads implements AutoCloseable {
         this.fatal = fatal;
         this.drainMillisMax = drainMillisMax;
         loop = Thread.ofPlatform().name("raft-loop").unstarted(() -> guarded(this::loop, fatal));
-        logWriter = Thread.ofPlatform().name("log-writer").unstarted(() -> guarded(this::write, replica.fatal));
+        logWriter = Thread.ofPlatform().name("log-writer").unstarted(() -> guarded(this::write, replica.fatal()));
     }
 
     public void start() {

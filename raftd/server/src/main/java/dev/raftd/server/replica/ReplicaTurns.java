@@ -132,7 +132,7 @@ public final class ReplicaTurns {
 
     /// Number of open views of the store.
     public int openViews() {
-        return replica.processor.openViews();
+        return replica.loop.openViews();
     }
 
     /// The configuration as of the last published store.

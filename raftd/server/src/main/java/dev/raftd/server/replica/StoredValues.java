@@ -12,6 +12,7 @@ import dev.raftd.server.store.mvcc.ValueCache;
 import dev.raftd.server.store.mvcc.ValueFiles;
 import dev.raftd.server.store.mvcc.ValuePlace;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,16 +31,16 @@ final class StoredValues implements ValueFiles {
     /// Of the snapshot that is being written. Confined to the raft loop.
     private @Nullable Relocation relocation;
 
-    StoredValues(SegmentedLog log, SnapshotStore snapshots, ReplicaConfig.ValueSettings settings, Replica.ReplicaEnvironment environment,
-            ValueReadTimes times) {
+    StoredValues(SegmentedLog log, SnapshotStore snapshots, ReplicaConfig.ValueSettings settings, ValueReadTimes times,
+            Executor background, FatalHandler fatal, LongSupplier nanoTime) {
         this.log = log;
         this.snapshots = snapshots;
         this.times = times;
-        fatal = environment.fatal();
-        nanoTime = environment.nanoTime();
+        this.fatal = fatal;
+        this.nanoTime = nanoTime;
         inlineBytesMax = settings.inlineBytesMax();
         cache = new ValueCache(settings.cacheBytes());
-        open = new OpenValueFiles(environment.background());
+        open = new OpenValueFiles(background);
     }
 
     /// The number that places have for a snapshot.

@@ -437,7 +437,7 @@ class ReplicaTest {
             assertThat(restarted.view().state()).isEqualTo(StateType.FOLLOWER);
             restarted.runOnce(nowNanos += 10_000_000_000L);
         }
-        assertThat(restarted.processor.tick()).as("ticks during the replay").isGreaterThan(4);
+        assertThat(restarted.loop.tick()).as("ticks during the replay").isGreaterThan(4);
         for (int i = 0; i < TestCluster.ELECTION_TICKS; i++) {
             restarted.runOnce(nowNanos += 10_000_000_000L);
         }

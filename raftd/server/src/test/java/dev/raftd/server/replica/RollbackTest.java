@@ -72,14 +72,14 @@ final class RollbackTest {
 
     @Test
     void aLossThatTheLeaderCannotStoreStopsTheWritesOfAllMembers() {
-        StoreUpkeep upkeep = cluster.replica(cluster.leader()).processor.upkeep;
-        upkeep.foundLosses(LOSSES);
+        RaftLoop loop = cluster.replica(cluster.leader()).loop;
+        loop.foundLosses(LOSSES);
         cluster.tick(1);
 
         assertThat(cluster.nodes.keySet()).allMatch(id -> put(id) instanceof Result.Failed<WriteResponse>);
 
         assertThat(cluster.store(cluster.leader()).revision()).isEqualTo(2);
-        upkeep.foundLosses(List.of());
+        loop.foundLosses(List.of());
         cluster.tick(1);
         assertThat(cluster.replica(cluster.leader()).conditions().has(Effects.ROLLED_BACK)).isFalse();
         assertThat(put(cluster.follower())).isInstanceOf(Result.Ok.class);

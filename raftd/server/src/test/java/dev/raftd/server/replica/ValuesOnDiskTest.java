@@ -375,8 +375,8 @@ class ValuesOnDiskTest {
         start(1, NEVER, 0, 0);
         put(0, 70, 1_000_000);
         cluster.delays = task -> task.getClass().getNestHost() == Compactor.class;
-        cluster.replica(1).processor.diskFull(true);
-        cluster.replica(1).processor.diskFull(false);
+        cluster.replica(1).loop.diskFull(true);
+        cluster.replica(1).loop.diskFull(false);
         deleteAllAndCompact();
         cluster.tick(1);
         cluster.delays = _ -> false;
