@@ -1,19 +1,8 @@
 package dev.raftd.server.network.transport;
 
-import org.jspecify.annotations.Nullable;
-
-/// The routes of etcd's peer port that tools read.
+/// The routes of etcd's peer port that tools read. [PeerRoutes] has their paths.
 public enum EtcdPeerRoute {
     MEMBERS,
     VERSION,
-    PROBING;
-
-    static @Nullable EtcdPeerRoute of(String uri) {
-        return switch (uri.split("\\?", 2)[0]) {
-            case "/members" -> MEMBERS;
-            case "/version" -> VERSION;
-            case "/raft/probing" -> PROBING;
-            default -> null;
-        };
-    }
+    PROBING
 }

@@ -195,14 +195,14 @@ public final class MemoryPort {
                 snapshotFrame(array, offset, length);
                 return;
             }
-            Message m = PeerConnection.decode(array, offset, length);
+            Message m = PeerMessageCheck.decode(array, offset, length);
             PeerMessageCheck.stream(m, stream.peer(), directory.peers());
             receiver.received(m);
         }
 
         private void snapshotFrame(byte[] array, int offset, int length) throws BadFrameException {
             if (snapshotMessage == null) {
-                Message m = PeerConnection.decode(array, offset, length);
+                Message m = PeerMessageCheck.decode(array, offset, length);
                 PeerMessageCheck.snapshot(m, stream.peer(), directory.peers());
                 snapshotMessage = m;
                 begin(m);

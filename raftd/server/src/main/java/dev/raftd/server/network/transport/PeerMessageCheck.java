@@ -2,6 +2,8 @@ package dev.raftd.server.network.transport;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
+import dev.raftd.raftpb.Codec;
+import dev.raftd.raftpb.CodecException;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
@@ -49,9 +51,20 @@ final class PeerMessageCheck {
         };
     }
 
+    /// Decodes the payload of a frame.
+    static Message decode(byte[] array, int offset, int length) throws BadFrameException {
+        checkElementCount(array, offset, length);
+        try {
+            return Codec.decodeMessage(array, offset, length);
+        } catch (CodecException e) {
+            throw new BadFrameException(FrameFault.UNDECODABLE,
+                    "a frame of " + length + " bytes is not a valid message: " + e.getMessage());
+        }
+    }
+
     /// Counts the elements of a frame before it is decoded, because decoding allocates memory for each of them, however small. Rejects
     /// frames with more elements than a correct member could send.
-    static void checkElementCount(byte[] array, int offset, int length) throws BadFrameException {
+    private static void checkElementCount(byte[] array, int offset, int length) throws BadFrameException {
         if (length < COUNTED_BYTES_MIN) {
             return;
         }

@@ -55,6 +55,7 @@ final class PeerServer {
     private final PeerServerContext context;
     private final EventLoopGroup loop;
     private final PeerAdmission admission;
+    private final PeerRoutes routes;
     /// The connections that the client port serves. They run on [#loop], which may end without closing them.
     private final ChannelGroup forwardedChannels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
     private volatile ForwardedConnections forwarded = ForwardedConnections.NONE;
@@ -63,6 +64,7 @@ final class PeerServer {
     PeerServer(PeerServerContext context) {
         this.context = context;
         admission = new PeerAdmission(context.config().limits());
+        routes = new PeerRoutes(context);
         loop = EventLoops.create("peer-port", 1);
         listeners = new Listeners(loop, refusal(NEEDS_TLS));
     }
@@ -104,7 +106,8 @@ final class PeerServer {
     private void initChannel(Channel channel) {
         HttpRequestDecoder decoder = new HttpRequestDecoder(decoderConfig());
         HttpResponseEncoder encoder = new HttpResponseEncoder();
-        PeerConnection connection = new PeerConnection(context, admission);
+        PeerConnection connection = new PeerConnection(channel, routes, admission, context.metrics(),
+                context.config().limits().admission().handshakeTimeoutMillis());
         channel.pipeline().addLast(ProtocolSelector.afterLine(new byte[]{TlsHandshake.FIRST_BYTE},
                 ctx -> ctx.writeAndFlush(Unpooled.wrappedBuffer(refusal("no_tls"))).addListener(ChannelFutureListener.CLOSE)));
         channel.pipeline().addLast(ProtocolSelector.afterLine(ForwardingSocket.FIRST_LINE, ctx -> {

@@ -4,6 +4,7 @@ import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.network.transport.ActiveStreams.PeerStream;
 import dev.raftd.server.network.transport.BadFrameException.FrameFault;
+import dev.raftd.server.network.transport.FramedBody.FrameSink;
 import dev.raftd.server.network.transport.PartialSnapshots.Partial;
 import dev.raftd.server.network.transport.PeerServer.PeerServerContext;
 import io.netty.channel.Channel;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// Receives one snapshot: the event loop parses and validates it, a virtual thread writes it to a file.
 ///
 /// The event loop stops reading from the connection while [#QUEUE_BYTES] are queued, so a slow disk only slows down this sender.
-final class SnapshotReceiver {
+final class SnapshotReceiver implements FrameSink {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
     private static final int QUEUE_BYTES = 2 << 20;
     private static final byte[] END = {};
@@ -52,9 +53,13 @@ final class SnapshotReceiver {
         arrivedBytes = existing == null ? 0 : existing.receivedBytes();
     }
 
-    void frame(byte[] array, int offset, int length) throws BadFrameException {
+    @Override
+    public void frame(byte[] array, int offset, int length) throws BadFrameException {
+        if (stream.isSuperseded()) {
+            return;
+        }
         if (!threadStarted) {
-            startWriting(PeerConnection.decode(array, offset, length));
+            startWriting(PeerMessageCheck.decode(array, offset, length));
         } else {
             addChunk(Arrays.copyOfRange(array, offset, offset + length));
         }
@@ -81,7 +86,8 @@ final class SnapshotReceiver {
         chunks.add(chunk);
     }
 
-    void end() throws BadFrameException {
+    @Override
+    public void end() throws BadFrameException {
         if (arrivedBytes != name.sizeBytes()) {
             throw new BadFrameException(FrameFault.SNAPSHOT_SIZE,
                     "a snapshot ends after " + arrivedBytes + " of " + name.sizeBytes() + " bytes");
@@ -90,12 +96,18 @@ final class SnapshotReceiver {
     }
 
     /// May be called at any time; has no effect after the end.
-    void abort() {
+    @Override
+    public void abort() {
         chunks.end(ABORT);
         if (!threadStarted) {
             threadStarted = true;
             Thread.ofVirtual().start(() -> release(existing, true));
         }
+    }
+
+    @Override
+    public void closed() {
+        abort();
     }
 
     private void run(Message m, SnapshotMetadata metadata) {

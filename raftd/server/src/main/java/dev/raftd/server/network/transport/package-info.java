@@ -5,8 +5,9 @@
 ///     PeerDialer ─> PeerSocket ─> PeerExchange (streams, snapshots, notices, hashes, echoes) or ForwardingClient (calls of clients)
 ///     PeerServer ─> ProtocolSelector ── calls that a member forwards ──> ForwardedConnections: the client port's handlers for them
 ///                     v
-///                   PeerConnection ─> SenderAdmission ─> FrameReader ─> PeerMessageCheck ─> MessageReceiver.received
-///                                          └──── SnapshotReceiver (virtual thread) ─> Snapshots ─> MessageReceiver.received
+///                   PeerConnection ─> PeerRoutes: the table of all calls ─> a handler ─> PeerResponder
+///     StreamHandler ───> HandshakeAcceptor ─> FramedBody ─> PeerMessageCheck ─> MessageReceiver.received
+///     SnapshotHandler ─> HandshakeAcceptor ─> FramedBody ─> SnapshotReceiver (virtual thread) ─> Snapshots ─> MessageReceiver.received
 ///
 ///     frame     = check byte of the length (1 byte), length (3 bytes), CRC32C of the payload (4 bytes), payload; big-endian
 ///     stream    = frame(raftpb.Message)*

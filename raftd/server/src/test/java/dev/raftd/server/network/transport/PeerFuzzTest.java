@@ -155,7 +155,7 @@ class PeerFuzzTest {
             FrameReader reader = new FrameReader(4 << 20);
             try {
                 reader.feed(Unpooled.wrappedBuffer(frame), (array, offset, length) -> PeerMessageCheck
-                        .stream(PeerConnection.decode(array, offset, length), RealMembers.LEARNER, peers));
+                        .stream(PeerMessageCheck.decode(array, offset, length), RealMembers.LEARNER, peers));
                 return !reader.isMidFrame();
             } catch (BadFrameException e) {
                 return false;
@@ -195,7 +195,7 @@ class PeerFuzzTest {
 
         private boolean isHarmless(byte[] payload) {
             try {
-                return isHarmless(PeerConnection.decode(payload, 0, payload.length));
+                return isHarmless(PeerMessageCheck.decode(payload, 0, payload.length));
             } catch (BadFrameException e) {
                 return true;
             }

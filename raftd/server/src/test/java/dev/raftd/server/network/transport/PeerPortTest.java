@@ -387,7 +387,7 @@ class PeerPortTest {
                 System.arraycopy(each, 0, many, i * each.length, each.length);
             }
             long before = allocatedBytes();
-            assertThatThrownBy(() -> PeerConnection.decode(many, 0, many.length)).isInstanceOf(BadFrameException.class)
+            assertThatThrownBy(() -> PeerMessageCheck.decode(many, 0, many.length)).isInstanceOf(BadFrameException.class)
                     .extracting(e -> ((BadFrameException) e).reason()).isEqualTo(BadFrameException.FrameFault.SHAPE);
             assertThat(allocatedBytes() - before).isLessThan(1 << 20);
         }
@@ -563,7 +563,7 @@ class PeerPortTest {
         long beginNanos = System.nanoTime();
         byte[] valid = RawPeer.frame(message(MessageType.MSG_APP).entries(List.of(new Entry(1, 1), new Entry(1, 2))).build());
         FrameReader.Consumer step = (array, offset, length) -> {
-            Message m = PeerConnection.decode(array, offset, length);
+            Message m = PeerMessageCheck.decode(array, offset, length);
             PeerMessageCheck.stream(m, 1, new PeerUrls(2, Map.of(1L, "a", 2L, "b")));
         };
         int refused = 0;
