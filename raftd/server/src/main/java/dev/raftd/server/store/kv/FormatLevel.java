@@ -17,7 +17,7 @@ import dev.raftd.server.store.mvcc.View;
 /// 2. Name the level in [Proposal#levelNeeded], or apply the new behaviour only if the store is at that level: [StoreState#level].
 /// 3. Raise the newest version that `DataDir` accepts to [#directoryVersion], and add an archive of the level to the tests.
 public final class FormatLevel {
-    /// Puts and deletes without history; see [LegacyStore].
+    /// Puts and deletes without history; see [StoreFormat].
     public static final int LEGACY = 1;
     /// Transactions, history, leases, sessions and alarms. An empty store has this level, because the oldest logs start from it.
     public static final int BASE = 2;

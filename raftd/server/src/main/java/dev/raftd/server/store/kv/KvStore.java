@@ -8,7 +8,6 @@ import dev.raftd.raftpb.Entry;
 import dev.raftd.server.store.kv.Ancestry.StorePoint;
 import dev.raftd.server.store.kv.CommandCodec.DecodedEntry;
 import dev.raftd.server.store.kv.Evaluation.StoreChange;
-import dev.raftd.server.store.legacy.LegacyResult;
 import dev.raftd.server.store.mvcc.KeyVersion;
 import dev.raftd.server.store.mvcc.MemoryVersions;
 import dev.raftd.server.store.mvcc.Position;
@@ -42,6 +41,7 @@ public final class KvStore {
     private final LimitTable limits;
     private volatile List<Limit> publishedLimits;
     private final FollowTable follow;
+    private final StoreFormat format;
     private Membership membership;
     private Ancestry ancestry;
     private long appliedIndex;
@@ -60,9 +60,6 @@ public final class KvStore {
     private long leaseCount;
     private boolean hasSpaceAlarm;
     private boolean hasCorruptAlarm;
-    private int level;
-    /// Null unless the store is at [FormatLevel#LEGACY].
-    private @Nullable LegacyStore legacy;
 
     /// An empty store, before entry 1.
     public KvStore() {
@@ -79,7 +76,6 @@ public final class KvStore {
         appliedTerm = position.term();
         revision = position.revision();
         compacted = position.compacted();
-        hash = position.hash();
         try (View view = versions.writerView()) {
             proposals = new ProposalTable(view);
             sessions = new Sessions(contents, view);
@@ -91,55 +87,23 @@ public final class KvStore {
             publishedLimits = limits.settings();
             leaseCount = LeaseTable.count(view);
             readAlarms(view);
-            level = FormatLevel.of(view);
+            format = new StoreFormat(versions, contents, view);
         }
         follow = new FollowTable(this, versions, contents);
-        if (level == FormatLevel.LEGACY) {
-            legacy = new LegacyStore(versions, contents);
-            hash = legacyHash();
-        }
+        hash = format.loadedHash(position, content());
     }
 
-    /// Adds leases to a loaded store, and attaches the keys that refer to them.
-    static KvStore imported(Versions versions, Position position, long keysHash, List<Lease> leases) {
-        KvStore store = new KvStore(versions, position, keysHash);
-        leases.forEach(lease -> LeaseTable.grant(store.contents, lease));
-        store.leaseCount += leases.size();
-        List<KeyVersion> leased = new ArrayList<>();
-        try (View view = versions.writerView()) {
-            view.range(Bytes.EMPTY, Bytes.EMPTY, View.NEWEST, version -> version.lease() == 0 || leased.add(version));
-        }
-        leased.forEach(version -> LeaseTable.attach(store.contents, version));
-        return store;
-    }
-
-    /// Adds the remaining time of imported leases.
-    void importCheckpoints(List<Command.CheckpointLeases.IdleLease> leases) {
-        if (!leases.isEmpty()) {
-            raiseLevel(FormatLevel.AUTH);
-            LeaseCheckpoints.apply(contents, new Command.CheckpointLeases(appliedTerm, 0, List.of(), leases));
-        }
-    }
-
-    /// Adds imported users and roles. A store without any stays at its level.
+    /// Replaces the users and roles with those of another cluster. A store without any stays at its level.
     void replaceUsers(ImportedUsers users) {
         if (!users.equals(ImportedUsers.NONE)) {
-            raiseLevel(FormatLevel.AUTH);
+            format.raise(FormatLevel.AUTH);
             auth.replace(users);
-        }
-    }
-
-    /// See [StoreView#bumpRecord].
-    void importBumpRecord(long bumped) {
-        if (bumped != 0) {
-            raiseLevel(FormatLevel.FOLLOW);
-            contents.set(SystemTable.BUMP_RECORD, Bytes.EMPTY, Contents.id(bumped));
         }
     }
 
     /// Makes the first store of a new cluster a copy of the cluster from which it was imported.
     public void follow(FollowState.Contact source) {
-        raiseLevel(FormatLevel.FOLLOW);
+        format.raise(FormatLevel.FOLLOW);
         follow.begin(source);
     }
 
@@ -148,7 +112,7 @@ public final class KvStore {
         if (!next.equals(ancestry)) {
             ancestry = next;
             boolean hasPassedLoss = next.losses().stream().anyMatch(Ancestry.LostChanges::isPassed);
-            raiseLevel(hasPassedLoss ? FormatLevel.ROLLBACKS : FormatLevel.TIMELINES);
+            format.raise(hasPassedLoss ? FormatLevel.ROLLBACKS : FormatLevel.TIMELINES);
             contents.set(SystemTable.ANCESTRY, Bytes.EMPTY, Bytes.of(next.encode()));
         }
     }
@@ -201,8 +165,8 @@ public final class KvStore {
         publishedAuth = auth.state();
         publishedLimits = limits.settings();
         try (View view = versions.publish(position)) {
-            return new StoreState(position, view.usage(), membership, leaseCount, hasSpaceAlarm, hasCorruptAlarm, level, auth.state(),
-                    ancestry, follow.state());
+            return new StoreState(position, view.usage(), membership, leaseCount, hasSpaceAlarm, hasCorruptAlarm, format.level(),
+                    auth.state(), ancestry, follow.state());
         }
     }
 
@@ -250,65 +214,33 @@ public final class KvStore {
     private void advance(Entry e, long change) {
         appliedIndex = e.index();
         appliedTerm = e.term();
-        hash = legacy != null ? legacyHash() : StateHash.roll(hash, appliedIndex, revision, content(), change);
-    }
-
-    /// Does not include earlier states, because a member that starts from a legacy snapshot cannot know them.
-    private long legacyHash() {
-        return StateHash.roll(0, appliedIndex, revision, content(), 0);
+        hash = format.rollHash(hash, appliedIndex, revision, content(), change);
     }
 
     private ApplyResult decodeAndApply(Entry e) {
         return switch (values.decode(e.index(), e.data())) {
             case DecodedEntry.UnknownFormat d -> new ApplyResult.NewerFormat(d.format(), d.description());
             case DecodedEntry.Malformed d -> new ApplyResult.Skipped(d.reason());
-            case DecodedEntry.DecodedCommand d -> d.format() == FormatLevel.LEGACY ? applyLegacy(e, d.proposal()) : apply(e, d);
+            case DecodedEntry.DecodedCommand d ->
+                format.admit(d.format(), proposals.isEmpty()) ? apply(e, d) : StoreFormat.OUT_OF_ORDER;
         };
-    }
-
-    /// Never lowers the level. A legacy store skips the base level, whose commands were applied without its data.
-    private void raiseLevel(int next) {
-        if (next > Math.max(level, FormatLevel.BASE)) {
-            level = next;
-            FormatLevel.set(contents, next);
-            legacy = null;
-        }
-    }
-
-    private ApplyResult applyLegacy(Entry e, Proposal p) {
-        if (level == FormatLevel.BASE && proposals.isEmpty()) {
-            // only the first command of a log shows that the store did not start at the base level
-            level = FormatLevel.LEGACY;
-            FormatLevel.set(contents, level);
-            legacy = new LegacyStore(versions, contents);
-        }
-        if (legacy == null || legacy.hasEnded()) {
-            return new ApplyResult.NewerFormat(FormatLevel.LEGACY, "command format 1 after commands in a later format");
-        }
-        if (!proposals.add(p.origin())) {
-            return new ApplyResult.Repeated(p.origin());
-        }
-        if (p.command() instanceof Command.Announce a) {
-            return announce(p.origin(), a);
-        }
-        compacted = legacy.write(e, p, compacted);
-        revision = Math.max(revision, compacted);
-        return ApplyResult.NOTHING;
-    }
-
-    private ApplyResult apply(Entry e, DecodedEntry.DecodedCommand decoded) {
-        raiseLevel(decoded.format());
-        return apply(e, decoded.proposal(), decoded.fingerprint());
     }
 
     /// Skips proposals that were applied before. The network may deliver a forwarded proposal twice. A member numbers its proposals in the
     /// order in which it passes them to Raft, so a proposal must have a higher number than the last one of its incarnation.
-    private ApplyResult apply(Entry e, Proposal p, long fingerprint) {
+    private ApplyResult apply(Entry e, DecodedEntry.DecodedCommand decoded) {
+        Proposal p = decoded.proposal();
+        long fingerprint = decoded.fingerprint();
         if (!proposals.add(p.origin())) {
             return new ApplyResult.Repeated(p.origin());
         }
         if (p.command() instanceof Command.Announce a) {
             return announce(p.origin(), a);
+        }
+        if (decoded.format() == FormatLevel.LEGACY) {
+            compacted = format.replay(e, p, compacted);
+            revision = Math.max(revision, compacted);
+            return ApplyResult.NOTHING;
         }
         // also for a repeated request, because its result can contain keys and values
         AuthRefusal denied = authorize(p);
@@ -322,7 +254,7 @@ public final class KvStore {
                 if (original != null) {
                     yield answerRepeat(e, p, fingerprint, original);
                 }
-                ApplyResult legacyRepeat = answerLegacyRepeat(e, p, id);
+                ApplyResult legacyRepeat = format.answerLegacyRepeat(e, p, id, revision);
                 if (legacyRepeat != null) {
                     yield legacyRepeat;
                 }
@@ -384,18 +316,6 @@ public final class KvStore {
                 : refused(e, p, StoreRefusal.REQUEST_ID_REUSED);
     }
 
-    /// Returns null unless the idempotency key was used at [FormatLevel#LEGACY] and is still remembered.
-    private @Nullable ApplyResult answerLegacyRepeat(Entry e, Proposal p, RequestId.IdempotencyKey id) {
-        LegacyResult original = legacy == null ? LegacyResult.find(versions, id.key()) : null;
-        if (original == null || original.index() < e.index() - IdempotencyTable.ENTRIES_KEPT) {
-            return null;
-        }
-        WriteResult result = LegacyStore.repeat(original, p);
-        return result == null
-                ? refused(e, p, StoreRefusal.REQUEST_ID_REUSED)
-                : new ApplyResult.AppliedWrite(p.origin(), original.index(), original.term(), result);
-    }
-
     private WriteResult repeatedResult(Command command, RememberedResult original) {
         if (original.refusal() != null) {
             return new WriteResult.WriteRefused(original.after(), original.refusal());
@@ -420,7 +340,7 @@ public final class KvStore {
     }
 
     WriteResult run(Entry e, Requester requester, Command proposed) {
-        Command command = legacy == null ? proposed : legacy.effect(e, proposed);
+        Command command = format.effect(e, proposed);
         boolean isMaintenance = command instanceof Command.SetAlarm || command instanceof Command.Compact
                 || command instanceof Command.OpenSession || command instanceof Command.CheckpointLeases || command instanceof AuthCommand
                 || command instanceof LimitCommand || command instanceof TimelineCommand
@@ -461,7 +381,8 @@ public final class KvStore {
     }
 
     private boolean isRolledBack() {
-        return level >= FormatLevel.ROLLBACKS && Ancestry.LostChanges.lastOpen(ancestry.losses(), follow.state(), revision) != null;
+        return format.level() >= FormatLevel.ROLLBACKS
+                && Ancestry.LostChanges.lastOpen(ancestry.losses(), follow.state(), revision) != null;
     }
 
     /// A copy must keep the revisions of its source.
@@ -519,7 +440,7 @@ public final class KvStore {
         try (View view = versions.writerView()) {
             long before = revision;
             Evaluation evaluation = new Evaluation(view, before, compacted).limitReads(Evaluation.KEYS_READ_MAX).limitBytes(resultBytesLeft)
-                    .avoidDisk().atLevel(level);
+                    .avoidDisk().atLevel(format.level());
             StoreRefusal refusal = evaluation.check(write);
             // a short put can keep a large value, so check the space before the values are copied
             refusal = refusal != null ? refusal : space(view).check(evaluation.keptBytes(), evaluation.keptBytes());
@@ -544,7 +465,7 @@ public final class KvStore {
     }
 
     StoreSpace space(View view) {
-        return new StoreSpace(view.usage(), level, membership, hasSpaceAlarm);
+        return new StoreSpace(view.usage(), format.level(), membership, hasSpaceAlarm);
     }
 
     /// Adds a part of a copied revision.

@@ -5,9 +5,11 @@ import dev.raftd.api.KeyValue;
 import dev.raftd.server.store.mvcc.KeyVersion;
 import dev.raftd.server.store.mvcc.Position;
 import dev.raftd.server.store.mvcc.SnapshotLoader;
+import dev.raftd.server.store.mvcc.SystemTable;
 import dev.raftd.server.store.mvcc.ValueFiles;
 import dev.raftd.server.store.mvcc.VersionMetadata;
 import dev.raftd.server.store.mvcc.Versions;
+import dev.raftd.server.store.mvcc.View;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -102,12 +104,32 @@ public final class StoreImport {
             }
         }
         Versions loaded = loader.finish();
-        KvStore store = KvStore.imported(loaded, position, loader.keysHash(), leases).attach(files);
-        store.importCheckpoints(checkpoints);
+        addRows(loaded, position.term());
+        KvStore store = new KvStore(loaded, position, loader.keysHash()).attach(files);
         store.replaceUsers(users);
         store.setAncestry(ancestry);
-        store.importBumpRecord(bumpRecord);
         return store;
+    }
+
+    /// Writes the leases and the bump record, and raises the level as far as they need. The store hashes these rows when it is created.
+    private void addRows(Versions loaded, long term) {
+        Contents contents = new Contents(loaded, 0);
+        leases.forEach(lease -> LeaseTable.grant(contents, lease));
+        List<KeyVersion> leased = new ArrayList<>();
+        StoreFormat format;
+        try (View view = loaded.writerView()) {
+            view.range(Bytes.EMPTY, Bytes.EMPTY, View.NEWEST, version -> version.lease() == 0 || leased.add(version));
+            format = new StoreFormat(loaded, contents, view);
+        }
+        leased.forEach(version -> LeaseTable.attach(contents, version));
+        if (!checkpoints.isEmpty()) {
+            format.raise(FormatLevel.AUTH);
+            LeaseCheckpoints.apply(contents, new Command.CheckpointLeases(term, 0, List.of(), checkpoints));
+        }
+        if (bumpRecord != 0) {
+            format.raise(FormatLevel.FOLLOW);
+            contents.set(SystemTable.BUMP_RECORD, Bytes.EMPTY, Contents.id(bumpRecord));
+        }
     }
 
     /// Whether the version is readable after the compaction. Compaction keeps a key's last version at or below the compacted revision,

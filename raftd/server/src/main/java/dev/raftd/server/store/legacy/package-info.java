@@ -1,7 +1,7 @@
 /// Reads what only old data contains. No member writes these formats any more.
 ///
 /// - Format level 1, from release 0.0.1: [LegacyCommand], [LegacySnapshot] and [LegacyResult] decode it, and [LegacyReplay] applies its
-///   writes. `kv.LegacyStore` connects them to the store.
+///   writes. `kv.LegacyStore` translates them to the store's types, and `kv.StoreFormat` decides when they apply.
 /// - [OldDirectories] knows what releases before 0.6.0 left in and beside a data directory.
 ///
 /// Release 0.1.0 skips the entries of level 1, and accepts writes to the empty store that results. A log can therefore have commands of

@@ -61,13 +61,23 @@ final class FormatLevelTest {
     }
 
     @Test
-    void noImportLowersTheLevel() {
+    void becomingACopyDoesNotLowerTheLevel() {
         driver.level = FormatLevel.ROLLBACKS;
         driver.apply(new Command.GrantLease(1, 60));
-        driver.store.importCheckpoints(List.of(new IdleLease(1, 1, 50_000)));
-        driver.store.importBumpRecord(5);
         driver.store.follow(new FollowState.Contact(7, List.of("http://source"), 1, 1, 1));
         assertThat(driver.store.publish().level()).isEqualTo(FormatLevel.ROLLBACKS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0, false, 2", "20, 0, false, 3", "0, 0, true, 3", "0, 5, false, 6", "20, 5, true, 6"})
+    void anImportHasTheHighestLevelThatItsPartsNeed(long remainingSeconds, long bumpRecord, boolean hasUsers, int level) {
+        StoreImport imported = new StoreImport(ValueFiles.NONE);
+        imported.lease(1, 600, remainingSeconds);
+        imported.bumpRecord(bumpRecord);
+        imported.auth(hasUsers ? new ImportedUsers(false, 7, List.of(), List.of()) : ImportedUsers.NONE);
+        StoreState state = imported.finish(0).publish();
+        assertThat(state.level()).isEqualTo(level);
+        assertThat(state.leaseCount()).isEqualTo(1);
     }
 
     @Test
