@@ -2,6 +2,7 @@ package dev.raftd.ctl.chart;
 
 import dev.raftd.api.FollowStatus;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.InspectClient;
 import dev.raftd.ctl.client.RequestException;
 
 /// Keeps `--follow` away from members that would not start with it, or would ignore it.
@@ -9,7 +10,7 @@ public record FollowGuard(Cluster cluster) {
     /// Throws unless the cluster is a copy. No answer is a refusal too, because one failed pod can cost the quorum.
     public void requireCopy() throws HookException {
         try {
-            FollowStatus follow = cluster.status().follow();
+            FollowStatus follow = new InspectClient(cluster).status().follow();
             if (follow != null && follow.state().equals(FollowStatus.PROMOTED)) {
                 throw new HookException("this release was promoted and accepts writes, so follow.urls cannot make it a copy again",
                         "nothing was changed; clear follow.urls, and install the copy as a new release");

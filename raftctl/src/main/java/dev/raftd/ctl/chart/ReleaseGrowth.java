@@ -3,6 +3,7 @@ package dev.raftd.ctl.chart;
 import dev.raftd.api.Member;
 import dev.raftd.api.MemberAddRequest;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.MemberClient;
 import dev.raftd.ctl.client.MembershipChange;
 import dev.raftd.ctl.client.RequestException;
 import java.security.SecureRandom;
@@ -18,7 +19,7 @@ public record ReleaseGrowth(Cluster cluster, Consumer<String> log) {
     public void admit(List<String> peerUrls) throws HookException {
         List<String> known;
         try {
-            known = cluster.members().members().stream().map(Member::peerUrl).toList();
+            known = new MemberClient(cluster).list().members().stream().map(Member::peerUrl).toList();
         } catch (RequestException e) {
             if (needsLogin(e)) {
                 throw refusal(e);
@@ -32,7 +33,7 @@ public record ReleaseGrowth(Cluster cluster, Consumer<String> log) {
                 // the id of a removed member cannot be used again
                 MemberAddRequest member = new MemberAddRequest(new SecureRandom().nextLong(1, ID_BOUND), url, false);
                 // forced, because a pod's name cannot be resolved before the pod exists; a learner does not affect the quorum
-                cluster.change(MembershipChange.add(member), true);
+                new MemberClient(cluster).change(MembershipChange.add(member), true);
                 log.accept("added a member at " + url);
             } catch (RequestException e) {
                 throw refusal(e);

@@ -6,6 +6,8 @@ import dev.raftd.ctl.chart.RestartRules.Verdict;
 import dev.raftd.ctl.client.Attempt;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.client.HealthClient;
+import dev.raftd.ctl.client.MemberClient;
 import dev.raftd.ctl.client.RequestException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -71,7 +73,7 @@ public record RestartGuard(Cluster cluster, Consumer<String> log) {
 
     private boolean tryDrain(Endpoint self) {
         try {
-            cluster.drain(self);
+            new HealthClient(cluster).drain(self);
             return true;
         } catch (RequestException e) {
             log.accept("cannot drain the member: " + e.getMessage());
@@ -83,7 +85,7 @@ public record RestartGuard(Cluster cluster, Consumer<String> log) {
         List<String> voters = listed;
         try {
             // the URLs differ only in the ordinal
-            voters = cluster.members().members().stream().filter(member -> !member.learner())
+            voters = new MemberClient(cluster).list().members().stream().filter(member -> !member.learner())
                     .sorted(Comparator.comparingInt((Member member) -> member.peerUrl().length()).thenComparing(Member::peerUrl))
                     .map(member -> Objects.requireNonNullElse(member.clientUrl(), "")).toList();
         } catch (RequestException e) {
@@ -108,8 +110,9 @@ public record RestartGuard(Cluster cluster, Consumer<String> log) {
     }
 
     private PodState state(Endpoint member) {
-        return switch (cluster.checkServing(member)) {
-            case Attempt.Answered<Void> _ -> cluster.isDraining(member) ? PodState.LEAVING : PodState.SERVING;
+        HealthClient health = new HealthClient(cluster);
+        return switch (health.checkServing(member)) {
+            case Attempt.Answered<Void> _ -> health.isDraining(member) ? PodState.LEAVING : PodState.SERVING;
             case Attempt.RefusedRequest<Void> refused -> refused.problem().status() < 500 ? PodState.UNKNOWN : PodState.DOWN;
             case Attempt.TlsFailed<Void> _,Attempt.Cancelled<Void> _ -> PodState.UNKNOWN;
             case Attempt.NotSent<Void> _,Attempt.Lost<Void> _ -> PodState.DOWN;

@@ -12,6 +12,11 @@ import org.jspecify.annotations.Nullable;
 /// @param id             request id of a write that may be repeated, otherwise null
 public record ApiRequest<T>(String method, String target, byte @Nullable [] body, Class<T> answer, Safety safety,
         @Nullable IdempotencyHeader id) {
+    /// The paths of etcd's JSON gateway start with this.
+    static final String GATEWAY_PATH = "/v3/";
+    /// The paths of the Auth service start with this.
+    static final String AUTH_PATH = "/v1/auth/";
+
     /// Whether the request may be sent more than once.
     public enum Safety {
         /// A read, or another request that is safe to repeat.

@@ -57,13 +57,13 @@ public final class ArchiveClient {
 
     /// The keys with a prefix as of a revision.
     public KeyCursor keys(Bytes prefix, long revision) throws RequestException {
-        JsonLines<ArchiveFrame> frames = cluster
-                .archive(new RequestTarget(Paths.BACKUP_KEYS).parameter("prefix", prefix).parameter("revision", revision).toString());
+        RequestTarget target = new RequestTarget(Paths.BACKUP_KEYS).parameter("prefix", prefix).parameter("revision", revision);
+        JsonLines<ArchiveFrame> frames = cluster.stream(target.toString(), ArchiveFrame.class);
         return new KeyCursor(() -> next(frames, ArchiveFrame::kvs), frames::close);
     }
 
     private <T> T result(String target, Function<ArchiveFrame, @Nullable T> field) throws RequestException {
-        try (JsonLines<ArchiveFrame> frames = cluster.archive(target)) {
+        try (JsonLines<ArchiveFrame> frames = cluster.stream(target, ArchiveFrame.class)) {
             T result = next(frames, field);
             if (result == null) {
                 throw RequestException.unreachable("the member's answer has no result; it may need a newer raftctl");

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 /// Manages users and roles. Requests and responses are those of etcd's Auth service, in protobuf's JSON format. A change is sent only once.
 public record AuthClient(Cluster cluster) {
     public static final String ROOT = "root";
-    static final String PATH = "/v1/auth/";
 
     /// The order is that of etcd's numbers.
     public enum PermissionType {
@@ -37,72 +36,80 @@ public record AuthClient(Cluster cluster) {
     }
 
     public ObjectNode enable() throws RequestException {
-        return cluster.auth("enable", object(), true);
+        return call("enable", object(), true);
     }
 
     public ObjectNode disable() throws RequestException {
-        return cluster.auth("disable", object(), true);
+        return call("disable", object(), true);
     }
 
     public ObjectNode status() throws RequestException {
-        return cluster.auth("status", object(), false);
+        return call("status", object(), false);
     }
 
     /// @param password null for a user that has only a certificate
     public ObjectNode addUser(String user, @Nullable String password) throws RequestException {
         ObjectNode request = object().put("name", user).put("password", password == null ? "" : password);
         request.putObject("options").put("no_password", password == null);
-        return cluster.auth("user/add", request, true);
+        return call("user/add", request, true);
     }
 
     public ObjectNode deleteUser(String user) throws RequestException {
-        return cluster.auth("user/delete", object().put("name", user), true);
+        return call("user/delete", object().put("name", user), true);
     }
 
     public ObjectNode user(String user) throws RequestException {
-        return cluster.auth("user/get", object().put("name", user), false);
+        return call("user/get", object().put("name", user), false);
     }
 
     public ObjectNode users() throws RequestException {
-        return cluster.auth("user/list", object(), false);
+        return call("user/list", object(), false);
     }
 
     public ObjectNode changePassword(String user, String password) throws RequestException {
-        return cluster.auth("user/changepw", object().put("name", user).put("password", password), true);
+        return call("user/changepw", object().put("name", user).put("password", password), true);
     }
 
     public ObjectNode grantRole(String user, String role) throws RequestException {
-        return cluster.auth("user/grant", object().put("user", user).put("role", role), true);
+        return call("user/grant", object().put("user", user).put("role", role), true);
     }
 
     public ObjectNode revokeRole(String user, String role) throws RequestException {
-        return cluster.auth("user/revoke", object().put("name", user).put("role", role), true);
+        return call("user/revoke", object().put("name", user).put("role", role), true);
     }
 
     public ObjectNode addRole(String role) throws RequestException {
-        return cluster.auth("role/add", object().put("name", role), true);
+        return call("role/add", object().put("name", role), true);
     }
 
     public ObjectNode deleteRole(String role) throws RequestException {
-        return cluster.auth("role/delete", object().put("role", role), true);
+        return call("role/delete", object().put("role", role), true);
     }
 
     public ObjectNode role(String role) throws RequestException {
-        return cluster.auth("role/get", object().put("role", role), false);
+        return call("role/get", object().put("role", role), false);
     }
 
     public ObjectNode roles() throws RequestException {
-        return cluster.auth("role/list", object(), false);
+        return call("role/list", object(), false);
     }
 
     public ObjectNode grantPermission(String role, PermissionType type, KeySpan keys) throws RequestException {
         ObjectNode request = object().put("name", role);
         request.set("perm", range(keys).put("permType", type.name()));
-        return cluster.auth("role/grant", request, true);
+        return call("role/grant", request, true);
     }
 
     public ObjectNode revokePermission(String role, KeySpan keys) throws RequestException {
-        return cluster.auth("role/revoke", range(keys).put("role", role), true);
+        return call("role/revoke", range(keys).put("role", role), true);
+    }
+
+    private ObjectNode call(String method, ObjectNode request, boolean write) throws RequestException {
+        // a new password is a credential, too, so it does not go to the advertised URL that 'connect' has chosen
+        List<Endpoint> named = cluster.endpoints().stream().filter(cluster.security()::isNamed).toList();
+        boolean needsNamed = request.has("password") && !named.isEmpty() && !named.equals(cluster.endpoints());
+        Cluster receiver = needsNamed ? cluster.with(named, cluster.timeout()) : cluster;
+        return receiver.post(ApiRequest.AUTH_PATH + method, request, write);
     }
 
     private static ObjectNode range(KeySpan keys) {

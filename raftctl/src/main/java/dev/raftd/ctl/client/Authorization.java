@@ -122,7 +122,7 @@ final class Authorization implements Interceptor {
     private Response logInAndProceed(Chain chain, Login login) throws IOException {
         byte[] body = mapper.writeValueAsBytes(Map.of("name", login.user(), "password", login.password()));
         Request request = chain.request().newBuilder().headers(Headers.of())
-                .url(chain.request().url().newBuilder().encodedPath(AuthClient.PATH + "authenticate").query(null).build())
+                .url(chain.request().url().newBuilder().encodedPath(ApiRequest.AUTH_PATH + "authenticate").query(null).build())
                 .post(RequestBody.create(body, MediaType.get("application/json"))).build();
         Response response = send(chain, request);
         JsonNode answer = read(response);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.raftd.MemberIds;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Paths;
 import dev.raftd.api.Problem.Denial;
 import dev.raftd.api.Problem.DeniedKeys;
 import dev.raftd.api.TxnRequest.TxnCondition;
@@ -25,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 /// Sends requests to the members' JSON gateway of etcd's API, for options that raftd's own API lacks and for etcdctl's output format.
 /// Responses are in protobuf's JSON format. The gateway cannot recognize a retry, so a write is sent only once.
 public final class EtcdGateway {
-    static final String PATH = "/v3/";
     private static final long PAGE_KEYS = 10_000;
     private static final int PAGE_DIVISOR = 20;
 
@@ -50,11 +50,11 @@ public final class EtcdGateway {
 
     private ObjectNode send(KvOperation operation) throws RequestException {
         return switch (operation) {
-            case PutKey put -> cluster.gateway("kv/put", request(put), true);
-            case DeleteKeys delete -> cluster.gateway("kv/deleterange", request(delete), true);
+            case PutKey put -> call("kv/put", request(put), true);
+            case DeleteKeys delete -> call("kv/deleterange", request(delete), true);
             case GetKeys get -> get.order().equals(KeyOrder.BY_KEY) && !get.keys().isSingleKey() && get.detail() != KeyDetail.COUNT
                     ? readPages(get)
-                    : cluster.gateway("kv/range", request(get), false);
+                    : call("kv/range", request(get), false);
         };
     }
 
@@ -64,7 +64,7 @@ public final class EtcdGateway {
         addAll(request, "success", transaction.then());
         addAll(request, "failure", transaction.otherwise());
         try {
-            return cluster.gateway("kv/txn", request, true);
+            return call("kv/txn", request, true);
         } catch (RequestException e) {
             throw naming(e,
                     Stream.concat(transaction.conditions().stream().map(each -> Need.of("READ", single(each.key()))),
@@ -124,33 +124,33 @@ public final class EtcdGateway {
     }
 
     public ObjectNode grantLease(long ttlSeconds) throws RequestException {
-        return cluster.gateway("lease/grant", object().put("TTL", ttlSeconds), true);
+        return call("lease/grant", object().put("TTL", ttlSeconds), true);
     }
 
     public ObjectNode lease(long id, boolean keys) throws RequestException {
-        return cluster.gateway("lease/timetolive", object().put("ID", Long.toString(id)).put("keys", keys), false);
+        return call("lease/timetolive", object().put("ID", Long.toString(id)).put("keys", keys), false);
     }
 
     public ObjectNode leases() throws RequestException {
-        return cluster.gateway("lease/leases", object(), false);
+        return call("lease/leases", object(), false);
     }
 
     public ObjectNode members() throws RequestException {
-        return cluster.gateway("cluster/member/list", object(), false);
+        return call("cluster/member/list", object(), false);
     }
 
     public ObjectNode alarms() throws RequestException {
-        return cluster.gateway("maintenance/alarm", object().put("action", "GET"), false);
+        return call("maintenance/alarm", object().put("action", "GET"), false);
     }
 
     /// The response lists the alarm only if it was stored.
     public ObjectNode disarm(long member, String alarm) throws RequestException {
-        return cluster.gateway("maintenance/alarm",
+        return call("maintenance/alarm",
                 object().put("action", "DEACTIVATE").put("memberID", MemberIds.text(member)).put("alarm", alarm), true);
     }
 
     public ObjectNode status() throws RequestException {
-        return cluster.gateway("maintenance/status", object(), false);
+        return call("maintenance/status", object(), false);
     }
 
     /// Reads a range in pages, all as of one revision, and joins them into one response.
@@ -178,7 +178,7 @@ public final class EtcdGateway {
         ObjectNode read(ObjectNode request, long limit) throws RequestException {
             while (true) {
                 try {
-                    return cluster.gateway("kv/range", request.put("limit", Math.min(limit, pageKeys)), false);
+                    return call("kv/range", request.put("limit", Math.min(limit, pageKeys)), false);
                 } catch (RequestException e) {
                     if (pageKeys == 1 || !e.isTooLarge()) {
                         throw e;
@@ -244,5 +244,9 @@ public final class EtcdGateway {
 
     private static ObjectNode object() {
         return JsonNodeFactory.instance.objectNode();
+    }
+
+    private ObjectNode call(String method, ObjectNode request, boolean write) throws RequestException {
+        return cluster.post((cluster.security().hasIdentity() ? Paths.ETCD : ApiRequest.GATEWAY_PATH) + method, request, write);
     }
 }

@@ -35,7 +35,7 @@ public final class KeyCursor implements AutoCloseable {
                 if (last != null && last.next() == null) {
                     return null;
                 }
-                last = cluster.page(keys, last == null ? null : last.next());
+                last = new KeyClient(cluster).page(keys, last == null ? null : last.next());
                 return last.kvs();
             }
         }, () -> {});

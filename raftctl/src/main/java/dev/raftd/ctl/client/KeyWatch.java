@@ -2,6 +2,7 @@ package dev.raftd.ctl.client;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Paths;
 import dev.raftd.api.WatchFrame;
 import dev.raftd.ctl.client.RequestException.RequestFailure;
 import java.util.concurrent.TimeUnit;
@@ -75,10 +76,24 @@ public final class KeyWatch implements AutoCloseable {
     private JsonLines<WatchFrame> open() throws RequestException {
         JsonLines<WatchFrame> open = stream;
         if (open == null) {
-            open = cluster.watch(keys, lastRevision);
+            open = cluster.stream(target(), WatchFrame.class);
             stream = open;
         }
         return open;
+    }
+
+    private String target() {
+        RequestTarget target = new RequestTarget(Paths.WATCH).parameter(keys.prefix() ? "prefix" : "key", keys.name());
+        if (keys.end() != null) {
+            target.parameter("end", keys.end());
+        }
+        if (lastRevision != null) {
+            target.parameter("after", lastRevision);
+        }
+        if (keys.previous()) {
+            target.parameter("previous", true);
+        }
+        return target.toString();
     }
 
     /// Retries until a member serves the watch again.

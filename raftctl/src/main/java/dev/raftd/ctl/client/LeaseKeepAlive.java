@@ -47,13 +47,13 @@ public final class LeaseKeepAlive implements AutoCloseable {
 
     public static LeaseKeepAlive grant(Cluster cluster, long ttlSeconds, Listener listener) throws RequestException {
         long sentNanos = System.nanoTime();
-        return new LeaseKeepAlive(cluster, cluster.grantLease(ttlSeconds), sentNanos, listener);
+        return new LeaseKeepAlive(cluster, new LeaseClient(cluster).grant(ttlSeconds), sentNanos, listener);
     }
 
     /// Renews an existing lease.
     public static LeaseKeepAlive of(Cluster cluster, String id, Listener listener) throws RequestException {
         long sentNanos = System.nanoTime();
-        return new LeaseKeepAlive(cluster, cluster.keepAlive(id), sentNanos, listener);
+        return new LeaseKeepAlive(cluster, new LeaseClient(cluster).keepAlive(id), sentNanos, listener);
     }
 
     public String id() {
@@ -89,7 +89,7 @@ public final class LeaseKeepAlive implements AutoCloseable {
                 return;
             }
             try {
-                LeaseResponse renewed = until(safeUntilNanos).keepAlive(lease.id());
+                LeaseResponse renewed = new LeaseClient(until(safeUntilNanos)).keepAlive(lease.id());
                 if (!listener.isIntact(until(safeUntilNanos))) {
                     markLost(true);
                     return;
@@ -138,7 +138,7 @@ public final class LeaseKeepAlive implements AutoCloseable {
     public boolean revoke() {
         closed.countDown();
         try {
-            cluster.revokeLease(lease.id());
+            new LeaseClient(cluster).revoke(lease.id());
             return true;
         } catch (RequestException e) {
             return isLeaseNotFound(e);

@@ -37,7 +37,7 @@ public record LockQueue(Cluster cluster, Bytes name) {
         /// A current revision at which the key exists; empty if it was deleted.
         public OptionalLong confirm(Cluster cluster) throws RequestException {
             try {
-                GetResponse read = cluster.get(key, false);
+                GetResponse read = new KeyClient(cluster).get(key, false);
                 return read.kv().createRevision() == token ? OptionalLong.of(read.revision()) : OptionalLong.empty();
             } catch (RequestException e) {
                 if (e.is(ErrorCode.KEY_NOT_FOUND)) {
@@ -54,7 +54,7 @@ public record LockQueue(Cluster cluster, Bytes name) {
     }
 
     private RangeResponse keys() throws RequestException {
-        return cluster.range(KeySelection.of(key("")), Long.MAX_VALUE);
+        return new KeyClient(cluster).range(KeySelection.of(key("")), Long.MAX_VALUE);
     }
 
     private static List<KeyValue> clientsByArrival(RangeResponse keys) {
@@ -71,7 +71,7 @@ public record LockQueue(Cluster cluster, Bytes name) {
     /// Joins the end of the queue.
     public Place join(String lease, Bytes value) throws RequestException {
         Bytes ownKey = key(lease);
-        TxnResponse joined = cluster.transaction(
+        TxnResponse joined = new KeyClient(cluster).transaction(
                 new TxnRequest(List.of(TxnCondition.exists(ownKey, false)), List.of(TxnOperation.put(ownKey, value, lease)),
                         List.of(TxnOperation.get(ownKey, false))));
         return new Place(ownKey, joined.succeeded() ? joined.revision() : existingCreateRevision(joined));
@@ -99,7 +99,7 @@ public record LockQueue(Cluster cluster, Bytes name) {
     /// @return false if the key was deleted
     public boolean update(Place own, String lease, Bytes value) throws RequestException {
         TxnCondition exists = new TxnCondition(own.key, null, null, own.token, null, null, null, null);
-        return cluster.transaction(new TxnRequest(List.of(exists), List.of(TxnOperation.put(own.key, value, lease)), null)).succeeded();
+        return new KeyClient(cluster).transaction(new TxnRequest(List.of(exists), List.of(TxnOperation.put(own.key, value, lease)), null)).succeeded();
     }
 
     /// Runs the action on another thread when the client's key is deleted.

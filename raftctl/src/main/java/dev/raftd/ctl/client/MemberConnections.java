@@ -218,7 +218,7 @@ public final class MemberConnections implements AutoCloseable {
         }
         register(call, tracker);
         try (readTimeout; Response response = call.execute()) {
-            boolean isAnswer = response.isSuccessful() || request.answer() == Cluster.HealthBody.class;
+            boolean isAnswer = response.isSuccessful() || request.answer() == HealthBody.class;
             return isAnswer ? answer(response, request.answer()) : refusal(endpoint, response, request.safety());
         } catch (Authorization.UnprovenException e) {
             return new Attempt.NotSent<>(MemberVerifier.NOT_ASKED, Attempt.Fault.UNPROVEN);
@@ -312,7 +312,7 @@ public final class MemberConnections implements AutoCloseable {
         try {
             byte[] body = readBody(response);
             String path = response.request().url().encodedPath();
-            Problem ofGateway = path.startsWith(EtcdGateway.PATH) || path.startsWith(Paths.ETCD)
+            Problem ofGateway = path.startsWith(ApiRequest.GATEWAY_PATH) || path.startsWith(Paths.ETCD)
                     ? GatewayErrors.problem(response.code(), mapper.readTree(body), safety != ApiRequest.Safety.READ)
                     : null;
             Problem problem = ofGateway != null ? ofGateway : mapper.readValue(body, Problem.class);

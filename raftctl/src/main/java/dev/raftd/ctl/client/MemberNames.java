@@ -48,7 +48,7 @@ public final class MemberNames implements UnaryOperator<String> {
             public String apply(String text) {
                 if (names == null && LONG_NUMBER.matcher(text).find()) {
                     try {
-                        names = new MemberNames(cluster.members().members());
+                        names = new MemberNames(new MemberClient(cluster).list().members());
                     } catch (RequestException e) {
                         names = new MemberNames(List.of());
                     }

@@ -3,6 +3,7 @@ package dev.raftd.ctl.command;
 import dev.raftd.api.Member;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.client.MemberClient;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.TlsException;
 import dev.raftd.ctl.output.Printable;
@@ -128,12 +129,12 @@ final class BenchRunCommand implements Callable<Integer> {
             throw CommandException.usage("usage", "--grpc sends the password only to named endpoints, and the leader is at " + leaderUrl,
                     "name that URL in --endpoints");
         }
-        cluster.with(List.of(leaderUrl), cluster.timeout()).members();
+        new MemberClient(cluster.with(List.of(leaderUrl), cluster.timeout())).list();
         return leaderUrl;
     }
 
     private static Endpoint leader(Cluster cluster) throws RequestException, CommandException {
-        for (Member member : cluster.members().members()) {
+        for (Member member : new MemberClient(cluster).list().members()) {
             if (member.leader() && member.clientUrl() != null) {
                 return new Endpoint(member.clientUrl());
             }

@@ -3,15 +3,17 @@ package dev.raftd.ctl.command;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.raftd.MemberIds;
-import dev.raftd.api.ClusterToken;
 import dev.raftd.api.ApiJson;
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ClusterToken;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.IncidentsResponse;
 import dev.raftd.api.Journey;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.DiagnosisClient;
 import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.client.InspectClient;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.command.CommandTree.Configured;
 import dev.raftd.ctl.output.LineOutput;
@@ -124,8 +126,8 @@ final class BundleCommand implements Callable<Integer>, Configured {
             }
             addJourney(zip, cluster);
             if (includesPrefixes) {
-                add(zip, CLIENTS, cluster, any -> json(any.clients("hour")));
-                add(zip, SPACE, cluster, any -> json(any.space(Bytes.EMPTY, SPACE_DEPTH, SPACE_CHILDREN_MAX)));
+                add(zip, CLIENTS, cluster, any -> json(new DiagnosisClient(any).clients("hour")));
+                add(zip, SPACE, cluster, any -> json(new DiagnosisClient(any).space(Bytes.EMPTY, SPACE_DEPTH, SPACE_CHILDREN_MAX)));
             }
         } catch (FileAlreadyExistsException e) {
             throw CommandException.usage("file_exists", target + " already exists", "use another name");
@@ -159,14 +161,14 @@ final class BundleCommand implements Callable<Integer>, Configured {
 
     private void addMemberFiles(ZipOutputStream zip, Cluster member, long id) throws IOException {
         String directory = directory(id);
-        add(zip, directory + "metrics.txt", member, each -> each.metrics().getBytes(StandardCharsets.UTF_8));
+        add(zip, directory + "metrics.txt", member, each -> new DiagnosisClient(each).metrics().getBytes(StandardCharsets.UTF_8));
         // release 0.6.0 does not hide the token itself
-        add(zip, directory + "log.txt", member, each -> ClusterToken.hiddenIn(each.processLog()).getBytes(StandardCharsets.UTF_8));
+        add(zip, directory + "log.txt", member, each -> ClusterToken.hiddenIn(new DiagnosisClient(each).processLog()).getBytes(StandardCharsets.UTF_8));
         add(zip, directory + RECORDING, member, this::recording);
     }
 
     private byte[] recording(Cluster member) throws RequestException, RecordingException {
-        byte[] bytes = member.recordingBytes();
+        byte[] bytes = new InspectClient(member).recordingBytes();
         Recording recording = RecordingFiles.requireEnd(Recording.parse(bytes));
         return withValues ? bytes : recording.redacted();
     }
@@ -183,7 +185,7 @@ final class BundleCommand implements Callable<Integer>, Configured {
 
     private void addJourney(ZipOutputStream zip, Cluster cluster) throws IOException {
         try {
-            Journey journey = cluster.journey(null, null);
+            Journey journey = new InspectClient(cluster).journey(null, null);
             add(zip, JOURNEY, json(withValues ? journey : journey.withoutText()));
         } catch (RequestException e) {
             skip(JOURNEY, e);

@@ -3,6 +3,7 @@ package dev.raftd.ctl.command;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.client.HealthClient;
 import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
@@ -60,7 +61,7 @@ record CheckReport(CheckStatus status, String code, String sentence, @Nullable S
             return this;
         }
         List<String> faults = ParallelRequests.values(ParallelRequests.askAll(cluster, members,
-                member -> member.healthFault(member.connected()).map(fault -> member.connected() + " fails /health: " + fault)
+                member -> new HealthClient(member).healthFault(member.connected()).map(fault -> member.connected() + " fails /health: " + fault)
                         .orElse(null)));
         return faults.isEmpty()
                 ? this

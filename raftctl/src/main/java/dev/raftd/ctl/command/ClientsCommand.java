@@ -1,6 +1,7 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.api.ClientsResponse;
+import dev.raftd.ctl.client.DiagnosisClient;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.view.ClientsView;
 import java.util.concurrent.Callable;
@@ -32,7 +33,7 @@ final class ClientsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        ClientsResponse load = invocation.cluster().clients(window.name());
+        ClientsResponse load = new DiagnosisClient(invocation.cluster()).clients(window.name());
         invocation.showNamed(load, prefixes ? ClientsView::prefixes : ClientsView::clients);
         return load.missing().isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
     }

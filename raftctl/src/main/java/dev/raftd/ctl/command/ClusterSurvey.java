@@ -8,16 +8,18 @@ import dev.raftd.api.Problem;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.ctl.client.Attempt;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.DiagnosisClient;
 import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.client.HealthClient;
 import dev.raftd.ctl.client.NetworkClock;
 import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.why.CauseCode;
-import dev.raftd.why.ClusterEvidence;
 import dev.raftd.why.ClusterEvidence.ForeignMember;
-import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.ClusterEvidence.SilentMember.Explanation;
 import dev.raftd.why.ClusterEvidence.SilentMember.FailureKind;
+import dev.raftd.why.ClusterEvidence.SilentMember;
+import dev.raftd.why.ClusterEvidence;
 import dev.raftd.why.ReportedLeader;
 import dev.raftd.why.WaitingMembers;
 import dev.raftd.why.Why;
@@ -277,7 +279,7 @@ final class ClusterSurvey {
         }
         hasTriedRead = true;
         try {
-            cluster.with(cluster.endpoints(), left).hedgingWithin(Duration.ZERO).checkHealth();
+            new HealthClient(cluster.with(cluster.endpoints(), left).hedgingWithin(Duration.ZERO)).checkHealth();
             servesReads = true;
         } catch (RequestException e) {
             // the requests for evidence report their own failures
@@ -315,7 +317,7 @@ final class ClusterSurvey {
 
     private SurveyedMember ask(Endpoint endpoint) {
         long startNanos = System.nanoTime();
-        Attempt<Evidence> attempt = cluster.why(endpoint, index, cluster.timeout());
+        Attempt<Evidence> attempt = new DiagnosisClient(cluster).why(endpoint, index, cluster.timeout());
         return new SurveyedMember(endpoint, attempt, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
     }
 
@@ -329,7 +331,7 @@ final class ClusterSurvey {
             return List.of();
         }
         List<ParallelRequests.Request<Evidence>> requests = ids.stream().<ParallelRequests.Request<Evidence>>map(
-                id -> () -> cluster.whyOfMember(relay, id, index) instanceof Attempt.Answered<Evidence>(Evidence e) && e.id() == id
+                id -> () -> new DiagnosisClient(cluster).whyOfMember(relay, id, index) instanceof Attempt.Answered<Evidence>(Evidence e) && e.id() == id
                         ? e
                         : null)
                 .toList();
@@ -350,7 +352,7 @@ final class ClusterSurvey {
                     && leader.followers().contains(e.id())
                     && answered.get(e.id()) == e;
             if (isFollower) {
-                Attempt<Evidence> attempt = cluster.whyOfLeader(endpoint, index, timeout);
+                Attempt<Evidence> attempt = new DiagnosisClient(cluster).whyOfLeader(endpoint, index, timeout);
                 return attempt instanceof Attempt.Answered<Evidence>(Evidence e) && e.id() == leader.id()
                         ? Optional.of(e)
                         : Optional.empty();

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.ctl.client.KeyClient;
 import dev.raftd.ctl.client.RequestException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -23,6 +24,6 @@ final class CompactCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        return invocation.show(invocation.cluster().compact(revision), (answer, out) -> out.line("compacted revision " + revision));
+        return invocation.show(new KeyClient(invocation.cluster()).compact(revision), (answer, out) -> out.line("compacted revision " + revision));
     }
 }

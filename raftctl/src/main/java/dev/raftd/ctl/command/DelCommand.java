@@ -4,8 +4,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.WriteResponse;
-import dev.raftd.ctl.client.KvOperation.DeleteKeys;
+import dev.raftd.ctl.client.KeyClient;
 import dev.raftd.ctl.client.KeySpan;
+import dev.raftd.ctl.client.KvOperation.DeleteKeys;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.view.KeyValueView;
@@ -67,9 +68,9 @@ final class DelCommand implements Callable<Integer> {
             return GatewayOperation.show(invocation, delete, response);
         }
         if (prefix) {
-            return invocation.show(invocation.cluster().deletePrefix(key), KeyValueView::deletedKeys);
+            return invocation.show(new KeyClient(invocation.cluster()).deletePrefix(key), KeyValueView::deletedKeys);
         }
-        WriteResponse answer = invocation.cluster().delete(key, ifRevision);
+        WriteResponse answer = new KeyClient(invocation.cluster()).delete(key, ifRevision);
         if (!answer.existed()) {
             throw notFound();
         }

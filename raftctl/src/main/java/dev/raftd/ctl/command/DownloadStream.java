@@ -3,20 +3,21 @@ package dev.raftd.ctl.command;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Download;
 import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.client.SnapshotClient;
 import java.io.IOException;
 import java.io.InputStream;
 
 /// A snapshot download for a reader that cannot start again. It resumes after a broken connection if the same snapshot still exists.
 final class DownloadStream extends InputStream {
-    private final Cluster cluster;
+    private final SnapshotClient snapshots;
     private final boolean serializable;
     private Download download;
     private long offset;
 
     DownloadStream(Cluster cluster, boolean serializable) throws RequestException {
         this.serializable = serializable;
-        this.cluster = cluster;
-        download = cluster.snapshot(serializable, null);
+        snapshots = new SnapshotClient(cluster);
+        download = snapshots.download(serializable, null);
     }
 
     @Override
@@ -43,7 +44,7 @@ final class DownloadStream extends InputStream {
 
     private boolean resume() throws IOException {
         try {
-            Download rest = cluster.snapshot(serializable, download.part());
+            Download rest = snapshots.download(serializable, download.part());
             download.close();
             download = rest;
             return rest.fromBytes() == offset;

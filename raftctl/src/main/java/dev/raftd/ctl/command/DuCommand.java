@@ -3,6 +3,8 @@ package dev.raftd.ctl.command;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.SpaceResponse;
+import dev.raftd.ctl.client.DiagnosisClient;
+import dev.raftd.ctl.client.KeyClient;
 import dev.raftd.ctl.client.KeySelection;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.Printable;
@@ -39,7 +41,7 @@ final class DuCommand implements Callable<Integer> {
         requireWithin("--depth", depth, 0, DEPTH_MAX);
         requireWithin("--limit", limit, 1, LIMIT_MAX);
         Bytes start = Bytes.utf8(prefix);
-        SpaceResponse space = invocation.cluster().space(start, depth, limit);
+        SpaceResponse space = new DiagnosisClient(invocation.cluster()).space(start, depth, limit);
         Boolean reported = space.partial();
         boolean isPartial = reported != null ? reported : isDenied(start);
         invocation.showNamed(new SpaceResponse(space.member(), space.revision(), space.growthMillis(), space.root(), isPartial),
@@ -55,7 +57,7 @@ final class DuCommand implements Callable<Integer> {
     /// A member of 0.6.0 does not say whether it has left keys out, but refuses to count them.
     private boolean isDenied(Bytes start) throws CommandException, RequestException {
         try {
-            var _ = invocation.cluster().count(new KeySelection(start, 0, true, false));
+            var _ = new KeyClient(invocation.cluster()).count(new KeySelection(start, 0, true, false));
             return false;
         } catch (RequestException e) {
             if (e.is(ErrorCode.PERMISSION_DENIED)) {

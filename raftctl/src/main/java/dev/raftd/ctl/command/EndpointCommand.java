@@ -1,16 +1,20 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.api.StatusResponse;
-import dev.raftd.api.Problem;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Problem;
+import dev.raftd.api.StatusResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.EtcdGateway;
+import dev.raftd.ctl.client.HealthClient;
+import dev.raftd.ctl.client.InspectClient;
+import dev.raftd.ctl.client.KeyClient;
 import dev.raftd.ctl.client.KeySelection;
+import dev.raftd.ctl.client.MemberClient;
 import dev.raftd.ctl.client.ParallelRequests.MemberAnswer;
 import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.ctl.client.RequestException;
@@ -51,7 +55,7 @@ final class EndpointCommand implements Configured {
     private List<Endpoint> endpoints() throws CommandException, RequestException {
         Cluster cluster = invocation.cluster();
         return allMembers
-                ? cluster.members().members().stream().map(ClusterSurvey::endpoint).filter(Objects::nonNull).toList()
+                ? new MemberClient(cluster).list().members().stream().map(ClusterSurvey::endpoint).filter(Objects::nonNull).toList()
                 : cluster.endpoints();
     }
 
@@ -95,15 +99,15 @@ final class EndpointCommand implements Configured {
 
         private static void read(Cluster client) throws RequestException {
             try {
-                client.range(new KeySelection(Bytes.utf8("health"), 0, false, true), 1);
+                new KeyClient(client).range(new KeySelection(Bytes.utf8("health"), 0, false, true), 1);
             } catch (RequestException e) {
                 if (e.is(ErrorCode.UNAUTHENTICATED)) {
                     // fails too, unless the client has a trusted certificate without a name
-                    var _ = client.members();
+                    var _ = new MemberClient(client).list();
                 } else if (!e.is(ErrorCode.PERMISSION_DENIED)) {
                     throw e;
                 }
-                client.checkHealth();
+                new HealthClient(client).checkHealth();
             }
         }
     }
@@ -127,7 +131,7 @@ final class EndpointCommand implements Configured {
         private int showStatus() throws CommandException, RequestException {
             int shown = new StatusCommand(invocation).call();
             List<Endpoint> endpoints = endpoints();
-            List<MemberAnswer<StatusResponse>> answers = ParallelRequests.askAll(invocation.cluster(), endpoints, Cluster::status);
+            List<MemberAnswer<StatusResponse>> answers = ParallelRequests.askAll(invocation.cluster(), endpoints, member -> new InspectClient(member).status());
             for (int i = 0; i < answers.size(); i++) {
                 RequestException failure = answers.get(i).failure();
                 if (failure != null) {

@@ -5,7 +5,9 @@ import dev.raftd.api.KeyValue;
 import dev.raftd.api.LeasesResponse.GrantedLease;
 import dev.raftd.api.RangeResponse;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.KeyClient;
 import dev.raftd.ctl.client.KeySelection;
+import dev.raftd.ctl.client.LeaseClient;
 import dev.raftd.ctl.client.RequestException;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +48,7 @@ final class ExportCommand implements Callable<Integer> {
         KeySelection keys = new KeySelection(Bytes.utf8(prefix), revision, serializable, false);
         String next = null;
         do {
-            RangeResponse page = cluster.page(keys, next);
+            RangeResponse page = new KeyClient(cluster).page(keys, next);
             print(cluster, page);
             keys = keys.at(page.revision());
             next = page.next();
@@ -73,7 +75,7 @@ final class ExportCommand implements Callable<Integer> {
     /// Null if the lease has ended. One list is enough, because it is newer than the exported revision.
     private @Nullable Long ttl(Cluster cluster, long lease) throws RequestException {
         if (ttlSeconds == null) {
-            ttlSeconds = cluster.leases().leases().stream()
+            ttlSeconds = new LeaseClient(cluster).list().leases().stream()
                     .collect(Collectors.toMap(each -> Long.parseUnsignedLong(each.id(), 16), GrantedLease::ttlSeconds));
         }
         Long ttl = ttlSeconds.get(lease);

@@ -1,13 +1,13 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.ctl.shell.ShellState;
-import dev.raftd.ctl.dev.DevFaults;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Problem;
 import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.dev.DevFaults;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.shell.SecretWords;
+import dev.raftd.ctl.shell.ShellState;
 import dev.raftd.text.InvalidTextException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

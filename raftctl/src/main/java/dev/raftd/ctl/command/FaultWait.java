@@ -6,6 +6,7 @@ import dev.raftd.api.Evidence;
 import dev.raftd.api.Member;
 import dev.raftd.ctl.client.Attempt;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.DiagnosisClient;
 import dev.raftd.ctl.dev.DevFaults;
 import dev.raftd.ctl.dev.DevMember;
 import dev.raftd.quorum.MajorityConfig;
@@ -72,7 +73,7 @@ final class FaultWait {
 
     private boolean haveStarted(long endNanos) throws CommandException, IOException {
         for (DevMember member : running) {
-            Attempt<Evidence> attempt = cluster.why(member.endpoint(), 0, Duration.ofSeconds(2));
+            Attempt<Evidence> attempt = new DiagnosisClient(cluster).why(member.endpoint(), 0, Duration.ofSeconds(2));
             if (attempt instanceof Attempt.Answered || attempt instanceof Attempt.RefusedRequest || member.isRemoved()) {
                 continue;
             }

@@ -2,9 +2,10 @@ package dev.raftd.ctl.command;
 
 import dev.raftd.MemberIds;
 import dev.raftd.api.Bytes;
-import dev.raftd.api.ChangeAuthors;
 import dev.raftd.api.ChangeAuthors.ChangeAuthor;
+import dev.raftd.api.ChangeAuthors;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.ctl.client.DiagnosisClient;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.PagedJson;
 import dev.raftd.ctl.output.Printable;
@@ -87,7 +88,7 @@ final class HistoryCommand implements Callable<Integer> {
         try {
             Long before = null;
             do {
-                ChangeAuthors page = invocation.cluster().authors(changed, before);
+                ChangeAuthors page = new DiagnosisClient(invocation.cluster()).authors(changed, before);
                 page.changes().forEach(author -> authors.putIfAbsent(author.revision(), author));
                 silent.addAll(page.missing());
                 before = page.next();

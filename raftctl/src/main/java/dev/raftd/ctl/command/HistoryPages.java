@@ -4,7 +4,7 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.HistoryResponse;
 import dev.raftd.api.KeyChange;
-import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.KeyClient;
 import dev.raftd.ctl.client.RequestException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -17,7 +17,7 @@ final class HistoryPages {
     private static final long CHANGE_OVERHEAD_BYTES = 88;
 
     private final Invocation invocation;
-    private final Cluster cluster;
+    private final KeyClient keys;
     private final Bytes key;
     private final boolean serializable;
     private HistoryResponse page;
@@ -28,15 +28,15 @@ final class HistoryPages {
         this.invocation = invocation;
         this.key = key;
         this.serializable = serializable;
-        cluster = invocation.cluster();
+        keys = new KeyClient(invocation.cluster());
         try {
-            page = cluster.history(key, serializable, null);
+            page = keys.history(key, serializable, null);
         } catch (RequestException e) {
             // a member of 0.6.0 rejects the parameters for paging
             if (!e.is(ErrorCode.INVALID_ARGUMENT)) {
                 throw e;
             }
-            page = cluster.newestChanges(key, serializable);
+            page = keys.newestChanges(key, serializable);
             lacksOlder = page.next() != null || (!isEmpty() && mayHaveOlder(page.changes()));
         }
     }
@@ -60,7 +60,7 @@ final class HistoryPages {
         }
         while (page.next() != null && !invocation.out().isBroken()) {
             try {
-                page = cluster.history(key, serializable, page.next());
+                page = keys.history(key, serializable, page.next());
             } catch (RequestException e) {
                 String missing = "the changes after revision " + page.changes().getLast().revision() + " are left out: ";
                 if (e.is(ErrorCode.INVALID_ARGUMENT)) {
@@ -83,7 +83,7 @@ final class HistoryPages {
             return false;
         }
         try {
-            var _ = cluster.get(key, first.revision() - 1, serializable);
+            var _ = keys.get(key, first.revision() - 1, serializable);
             return true;
         } catch (RequestException e) {
             if (e.is(ErrorCode.REVISION_COMPACTED)) {

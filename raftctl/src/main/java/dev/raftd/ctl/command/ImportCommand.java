@@ -10,9 +10,11 @@ import dev.raftd.api.TxnRequest;
 import dev.raftd.api.TxnResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.EtcdGateway;
+import dev.raftd.ctl.client.KeyClient;
 import dev.raftd.ctl.client.KeySelection;
 import dev.raftd.ctl.client.KvOperation.PutKey;
 import dev.raftd.ctl.client.KvOperation;
+import dev.raftd.ctl.client.LeaseClient;
 import dev.raftd.ctl.client.LiveLeases;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.command.ImportReader.MalformedExportException;
@@ -200,7 +202,7 @@ final class ImportCommand implements Callable<Integer> {
 
     /// Writes a value that is too large for a transaction.
     private void writeAlone(Cluster cluster, ExportedKey line) throws RequestException {
-        KeyValue existing = cluster.range(KeySelection.of(line.key()), 1).kvs().stream().findFirst().orElse(null);
+        KeyValue existing = new KeyClient(cluster).range(KeySelection.of(line.key()), 1).kvs().stream().findFirst().orElse(null);
         String lease = line.lease() == null ? "0" : line.lease();
         if (existing != null && existing.key().equals(line.key()) && existing.value().equals(line.value())
                 && Long.toHexString(existing.lease()).equals(lease)) {
@@ -222,7 +224,7 @@ final class ImportCommand implements Callable<Integer> {
     /// etcd's API accepts larger values than raftd's own, so an export can contain them.
     private static long putLarge(Cluster cluster, ExportedKey line) throws RequestException {
         try {
-            return cluster.put(line.key(), line.value(), null, line.lease()).revision();
+            return new KeyClient(cluster).put(line.key(), line.value(), null, line.lease()).revision();
         } catch (RequestException e) {
             if (!hasCode(e, ErrorCode.VALUE_TOO_LARGE) && !hasCode(e, ErrorCode.BODY_TOO_LARGE)) {
                 throw e;
@@ -263,7 +265,7 @@ final class ImportCommand implements Callable<Integer> {
             for (ExportedKey line : batch.values()) {
                 grant(cluster, line);
             }
-            return cluster.transaction(new TxnRequest(conditions, batch.values().stream().map(operation).toList(), null));
+            return new KeyClient(cluster).transaction(new TxnRequest(conditions, batch.values().stream().map(operation).toList(), null));
         });
         revision = done.revision();
         return done;
@@ -271,7 +273,7 @@ final class ImportCommand implements Callable<Integer> {
 
     private static void grant(Cluster cluster, String id, long ttlSeconds) throws RequestException {
         try {
-            cluster.grantLease(ttlSeconds, id);
+            new LeaseClient(cluster).grant(ttlSeconds, id);
         } catch (RequestException e) {
             if (!hasCode(e, ErrorCode.LEASE_EXISTS)) {
                 throw e;

@@ -2,6 +2,7 @@ package dev.raftd.ctl.command;
 
 import dev.raftd.api.IncidentsResponse;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.DiagnosisClient;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.ctl.view.IncidentsView.IncidentReport;
@@ -43,7 +44,7 @@ final class IncidentSurvey {
         Set<Endpoint> endpoints = ClusterSurvey.endpoints(cluster, survey.evidence().stream().flatMap(e -> e.members().stream()));
         Map<Long, IncidentsResponse> byMember = new TreeMap<>();
         // a failure is no error: other members may have noticed why that one does not respond
-        ParallelRequests.values(ParallelRequests.askAll(cluster, endpoints, member -> member.incidents(sinceMillis)))
+        ParallelRequests.values(ParallelRequests.askAll(cluster, endpoints, member -> new DiagnosisClient(member).incidents(sinceMillis)))
                 .forEach(response -> byMember.put(response.id(), response));
         return List.copyOf(byMember.values());
     }

@@ -5,6 +5,7 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Journey;
 import dev.raftd.api.OverwrittenResponse.OverwrittenRange;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.InspectClient;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.Glyphs;
 import dev.raftd.ctl.view.JourneyDiagram;
@@ -53,7 +54,7 @@ final class JourneyCommand implements Callable<Integer> {
             throw CommandException.usage("usage", "INDEX must be 1 or more", "find an index with 'raftctl log'");
         }
         Cluster cluster = invocation.cluster();
-        Journey journey = choice.index == null ? cluster.journey(null, choice.key) : withOverwritten(cluster, choice.index);
+        Journey journey = choice.index == null ? new InspectClient(cluster).journey(null, choice.key) : withOverwritten(cluster, choice.index);
         if (mermaid) {
             JourneyDiagram.print(journey, invocation.out());
         } else {
@@ -66,7 +67,7 @@ final class JourneyCommand implements Callable<Integer> {
     private static Journey withOverwritten(Cluster cluster, long index) throws RequestException {
         Journey journey;
         try {
-            journey = cluster.journey(index, null);
+            journey = new InspectClient(cluster).journey(index, null);
         } catch (RequestException e) {
             List<OverwrittenRange> lost = e.is(ErrorCode.JOURNEY_NOT_RECORDED) ? OverwrittenSurvey.collect(cluster, index) : List.of();
             throw lost.isEmpty()

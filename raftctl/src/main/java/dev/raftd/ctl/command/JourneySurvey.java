@@ -4,6 +4,7 @@ import dev.raftd.api.Journey.JourneyMember;
 import dev.raftd.api.Journey;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.InspectClient;
 import dev.raftd.ctl.client.RequestException;
 import java.util.concurrent.locks.LockSupport;
 
@@ -12,18 +13,18 @@ final class JourneySurvey {
     private static final long WAIT_NANOS_MAX = 1_000_000_000;
     private static final long PAUSE_NANOS = 50_000_000;
 
-    private final Cluster cluster;
+    private final InspectClient member;
 
     JourneySurvey(Cluster cluster) {
-        this.cluster = cluster;
+        member = new InspectClient(cluster);
     }
 
     Journey fetch(WriteResponse written) throws RequestException, CommandException {
         long endNanos = System.nanoTime() + WAIT_NANOS_MAX;
-        Journey journey = cluster.journey(written.index(), null);
+        Journey journey = member.journey(written.index(), null);
         while (!isComplete(journey) && System.nanoTime() < endNanos && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(this, PAUSE_NANOS);
-            journey = cluster.journey(written.index(), null);
+            journey = member.journey(written.index(), null);
         }
         if (journey.term() != written.term()) {
             throw new CommandException(ExitCode.REFUSED, "journey_not_recorded", "the recorded entry at index "

@@ -8,6 +8,7 @@ import dev.raftd.api.KeyValue;
 import dev.raftd.api.RangeResponse;
 import dev.raftd.ctl.client.ArchiveClient;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.KeyClient;
 import dev.raftd.ctl.client.KeyCursor;
 import dev.raftd.ctl.client.KeySelection;
 import dev.raftd.ctl.client.RequestException;
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
 final class KeyReader {
     private final Invocation invocation;
     private final Cluster cluster;
+    private final KeyClient store;
     private final KeySelection keys;
     private final boolean usesArchive;
     private long visited;
@@ -30,13 +32,14 @@ final class KeyReader {
         this.keys = keys;
         this.usesArchive = usesArchive;
         cluster = invocation.cluster();
+        store = new KeyClient(cluster);
     }
 
     /// The key that equals the prefix.
     GetResponse key() throws CommandException, RequestException {
         Bytes key = keys.prefix();
         try {
-            return keys.revision() == 0 ? cluster.get(key, keys.serializable()) : cluster.get(key, keys.revision(), keys.serializable());
+            return keys.revision() == 0 ? store.get(key, keys.serializable()) : store.get(key, keys.revision(), keys.serializable());
         } catch (RequestException e) {
             List<KeyValue> first = new ArrayList<>();
             if (!usesArchive || !e.is(ErrorCode.KEY_NOT_FOUND)) {
@@ -53,7 +56,7 @@ final class KeyReader {
 
     CountResponse count() throws RequestException {
         try {
-            return cluster.count(keys);
+            return store.count(keys);
         } catch (RequestException e) {
             readArchive(e, Long.MAX_VALUE, _ -> {});
             return new CountResponse(keys.revision(), visited);
@@ -62,7 +65,7 @@ final class KeyReader {
 
     RangeResponse range(long limit) throws RequestException {
         try {
-            return cluster.range(keys, limit);
+            return store.range(keys, limit);
         } catch (RequestException e) {
             List<KeyValue> kvs = new ArrayList<>();
             readArchive(e, limit, kvs::add);
@@ -72,7 +75,7 @@ final class KeyReader {
 
     void forEach(long limit, Consumer<KeyValue> visitor) throws RequestException {
         try {
-            cluster.pages(keys, limit, page -> {
+            store.pages(keys, limit, page -> {
                 page.kvs().forEach(visitor);
                 visited += page.kvs().size();
             });

@@ -3,6 +3,7 @@ package dev.raftd.ctl.command;
 import dev.raftd.api.LeaseResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.KvOperation;
+import dev.raftd.ctl.client.LeaseClient;
 import dev.raftd.ctl.client.LeaseKeepAlive;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.command.CommandTree.Configured;
@@ -11,10 +12,10 @@ import dev.raftd.ctl.view.EtcdctlJson;
 import dev.raftd.ctl.view.LeaseView;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine;
 
 @Command(name = "lease", description = {"Lists leases. Subcommands: grant, keep-alive, ttl, revoke and list.",
         "Keys written with 'put --lease' are deleted when the lease ends."}, synopsisSubcommandLabel = "[COMMAND]")
@@ -39,7 +40,7 @@ final class LeaseCommand implements Callable<Integer>, Configured {
         if (invocation.isEtcdctlJson()) {
             return invocation.showJson(EtcdctlJson.leases(invocation.gateway().leases()));
         }
-        return invocation.show(invocation.cluster().leases(), LeaseView::all);
+        return invocation.show(new LeaseClient(invocation.cluster()).list(), LeaseView::all);
     }
 
     static long leaseId(String text) throws CommandException {
@@ -77,7 +78,7 @@ final class LeaseCommand implements Callable<Integer>, Configured {
             if (invocation.isEtcdctlJson()) {
                 return invocation.showJson(EtcdctlJson.grantedLease(invocation.gateway().grantLease(seconds)));
             }
-            return invocation.show(invocation.cluster().grantLease(seconds), LeaseView::granted);
+            return invocation.show(new LeaseClient(invocation.cluster()).grant(seconds), LeaseView::granted);
         }
     }
 
@@ -100,7 +101,7 @@ final class LeaseCommand implements Callable<Integer>, Configured {
             if (invocation.isEtcdctlJson()) {
                 return invocation.showJson(EtcdctlJson.lease(invocation.gateway().lease(leaseId(id), keys)));
             }
-            return invocation.show(invocation.cluster().lease(id), LeaseView::one);
+            return invocation.show(new LeaseClient(invocation.cluster()).get(id), LeaseView::one);
         }
     }
 
@@ -117,7 +118,7 @@ final class LeaseCommand implements Callable<Integer>, Configured {
 
         @Override
         public Integer call() throws CommandException, RequestException {
-            return invocation.show(invocation.cluster().revokeLease(id), (answer, out) -> out.line("lease " + id + " revoked"));
+            return invocation.show(new LeaseClient(invocation.cluster()).revoke(id), (answer, out) -> out.line("lease " + id + " revoked"));
         }
     }
 
@@ -139,7 +140,7 @@ final class LeaseCommand implements Callable<Integer>, Configured {
         public Integer call() throws CommandException, RequestException {
             Cluster cluster = invocation.cluster();
             if (once) {
-                return invocation.show(cluster.keepAlive(id), LeaseView::renewed);
+                return invocation.show(new LeaseClient(cluster).keepAlive(id), LeaseView::renewed);
             }
             CountDownLatch end = new CountDownLatch(1);
             try (LeaseKeepAlive lease = LeaseKeepAlive.of(cluster, id, new Renewals(invocation, end));

@@ -2,6 +2,7 @@ package dev.raftd.ctl.command;
 
 import dev.raftd.api.LeaseResponse;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.LeaseClient;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
@@ -12,7 +13,7 @@ import dev.raftd.ctl.output.Style;
 /// @param silentSeconds time since the last renewal
 record LeaseReport(LeaseResponse lease, long silentSeconds) {
     static LeaseReport of(Cluster cluster, String id) throws RequestException {
-        LeaseResponse lease = cluster.lease(id);
+        LeaseResponse lease = new LeaseClient(cluster).get(id);
         return new LeaseReport(lease, Math.max(0, lease.ttlSeconds() - lease.remainingSeconds()));
     }
 

@@ -8,6 +8,7 @@ import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.GrpcCalls.CallOutcome;
 import dev.raftd.ctl.client.GrpcCalls;
+import dev.raftd.ctl.client.KeyClient;
 import dev.raftd.ctl.client.MemberConnections;
 import java.time.Duration;
 import java.util.List;
@@ -34,13 +35,13 @@ sealed interface LoadClient extends AutoCloseable {
     final class Http implements LoadClient {
         private final MemberConnections connections;
         private final Duration timeout;
-        private final Cluster requests;
+        private final KeyClient requests;
         private volatile @Nullable String refusal;
 
         Http(List<Endpoint> endpoints, Duration timeout, ClientSecurity security) {
             this.timeout = timeout;
             connections = new MemberConnections(security);
-            requests = new Cluster(connections, endpoints, timeout);
+            requests = new KeyClient(new Cluster(connections, endpoints, timeout));
         }
 
         @Override

@@ -5,6 +5,7 @@ import dev.raftd.api.ChangeAuthors.ChangeAuthor;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.KeyValue;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.DiagnosisClient;
 import dev.raftd.ctl.client.LockQueue;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.LineOutput;
@@ -44,7 +45,7 @@ record LockReport(String name, List<Client> clients) {
 
     private static @Nullable ChangeAuthor creator(Cluster cluster, KeyValue kv) {
         try {
-            return cluster.authors(kv.key()).changes().stream().filter(change -> change.revision() == kv.createRevision()).findFirst()
+            return new DiagnosisClient(cluster).authors(kv.key()).changes().stream().filter(change -> change.revision() == kv.createRevision()).findFirst()
                     .orElse(null);
         } catch (RequestException e) {
             return null; // the report calls the host and the user unknown

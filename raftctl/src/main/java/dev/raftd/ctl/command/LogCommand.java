@@ -4,6 +4,7 @@ import dev.raftd.api.LogResponse;
 import dev.raftd.api.OverwrittenResponse.OverwrittenRange;
 import dev.raftd.api.StatusResponse.RaftLogStatus;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.InspectClient;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.PagedJson;
@@ -95,7 +96,7 @@ final class LogCommand implements Callable<Integer> {
 
     /// Fetches the last `count` entries up to `--to`, or up to the end of the log. An initial request finds out where the log ends.
     private LogPages lastEntries(Cluster cluster, int count) throws CommandException, RequestException {
-        RaftLogStatus logStatus = cluster.log(null, null, 1).log();
+        RaftLogStatus logStatus = new InspectClient(cluster).log(null, null, 1).log();
         long end = to != null ? Math.min(to, logStatus.lastIndex()) : logStatus.lastIndex();
         return new LogPages(cluster, Math.min(end, Math.max(logStatus.firstIndex(), end - count + 1)), end, count);
     }

@@ -3,6 +3,7 @@ package dev.raftd.ctl.command;
 import dev.raftd.MemberIds;
 import dev.raftd.api.LogResponse;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.InspectClient;
 import dev.raftd.ctl.client.RequestException;
 import java.util.List;
 import java.util.Objects;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads a range of one member's log page by page, up to the entry that was the last one at the first page. It counts the indexes itself,
 /// because a member of 0.6.0 sends no `next`.
 final class LogPages {
-    private final Cluster member;
+    private final InspectClient member;
     /// The last index of the range, and the last one within the limit.
     private final long last;
     private final long end;
@@ -24,9 +25,9 @@ final class LogPages {
     /// @param to    null or 0 for the end of the log
     /// @param limit null for all entries
     LogPages(Cluster cluster, long from, @Nullable Long to, @Nullable Integer limit) throws CommandException, RequestException {
-        page = cluster.log(from, to, limit == null ? null : Math.min(limit, LogResponse.ENTRIES_MAX));
+        page = new InspectClient(cluster).log(from, to, limit == null ? null : Math.min(limit, LogResponse.ENTRIES_MAX));
         // the next endpoint has another log
-        member = cluster.with(List.of(cluster.connected()), cluster.timeout());
+        member = new InspectClient(cluster.with(List.of(cluster.connected()), cluster.timeout()));
         unread = Math.max(from, page.log().firstIndex());
         last = to == null || to == 0 ? page.log().lastIndex() : Math.min(to, page.log().lastIndex());
         end = last < unread ? last : Math.min(last, unread + Objects.requireNonNullElse(limit, Integer.MAX_VALUE) - 1);

@@ -2,6 +2,7 @@ package dev.raftd.ctl.command;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.RangeResponse;
+import dev.raftd.ctl.client.KeyClient;
 import dev.raftd.ctl.client.KeySelection;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.LineOutput;
@@ -14,10 +15,10 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 @Command(name = "ls", description = "Lists keys in order, with their values and revisions.")
@@ -53,14 +54,14 @@ final class LsCommand implements Callable<Integer> {
         LineOutput out = invocation.out();
         if (invocation.isJson()) {
             try (PagedJson json = new PagedJson(out, "kvs")) {
-                RangeResponse last = invocation.cluster().pages(keys, limit, page -> json.add(withoutKeys(page), page.kvs()),
+                RangeResponse last = new KeyClient(invocation.cluster()).pages(keys, limit, page -> json.add(withoutKeys(page), page.kvs()),
                         out::isBroken);
                 json.end(withoutKeys(last));
             }
         } else {
             TextTable table = KeyValueView.rangeTable();
             ValueText values = describe.valueText(invocation);
-            RangeResponse last = invocation.cluster().pages(keys, limit, page -> KeyValueView.range(page, table, values, out),
+            RangeResponse last = new KeyClient(invocation.cluster()).pages(keys, limit, page -> KeyValueView.range(page, table, values, out),
                     out::isBroken);
             if (last.next() != null) {
                 out.line(Style.FAINT, "... more keys exist; raise --limit to see them");

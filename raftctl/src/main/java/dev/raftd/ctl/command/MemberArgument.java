@@ -4,6 +4,7 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Member;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.MemberClient;
 import dev.raftd.ctl.client.MemberNames;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.why.ClusterEvidence;
@@ -42,7 +43,7 @@ record MemberArgument(String text, long id) {
         if (equals(LEADER)) {
             return awaitLeader(invocation);
         }
-        List<Member> members = invocation.cluster().members().members();
+        List<Member> members = new MemberClient(invocation.cluster()).list().members();
         List<Long> ids = MemberNames.idsOf(text, members);
         if (ids.size() > 1) {
             throw CommandException.usage("usage", MemberIds.members(ids) + " have the name '" + text + "'", "use an id");

@@ -7,6 +7,8 @@ import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.client.HealthClient;
+import dev.raftd.ctl.client.MemberClient;
 import dev.raftd.ctl.client.MembershipChange;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.Printable;
@@ -96,7 +98,7 @@ final class MembersShrinkCommand implements Callable<Integer> {
     /// A member remains if its pod was deleted without this command, as by `kubectl scale`.
     private boolean listsSurplusMember(Cluster cluster) throws RequestException {
         try {
-            return cluster.members().members().stream().anyMatch(member -> ShrinkPlan.ordinal(name, member) >= size);
+            return new MemberClient(cluster).list().members().stream().anyMatch(member -> ShrinkPlan.ordinal(name, member) >= size);
         } catch (RequestException e) {
             if (e.kind() == RequestException.RequestFailure.INTERRUPTED) {
                 throw e;
@@ -111,9 +113,10 @@ final class MembersShrinkCommand implements Callable<Integer> {
     /// @return the members if nothing is left to do
     private @Nullable MembersResponse step(Cluster cluster)
             throws CommandException, RequestException, ShrinkPlan.NotNow, InterruptedException {
-        MembersResponse members = cluster.members();
+        MemberClient client = new MemberClient(cluster);
+        MembersResponse members = client.list();
         // only a preview has the leader's view of the members' health
-        ConfigStage now = cluster.preview(MembershipChange.remove(members.members().getFirst().id())).stages().getFirst();
+        ConfigStage now = client.preview(MembershipChange.remove(members.members().getFirst().id())).stages().getFirst();
         ShrinkPlan plan = ShrinkPlan.of(name, size, members.members(), now);
         if (plan.removals().isEmpty()) {
             return members;
@@ -130,11 +133,11 @@ final class MembersShrinkCommand implements Callable<Integer> {
             return null;
         }
         if (plan.newLeader() != 0) {
-            cluster.transfer(plan.newLeader());
+            client.transfer(plan.newLeader());
             report("moved the leadership to " + MemberIds.member(plan.newLeader()));
         }
         Member next = plan.removals().getFirst();
-        cluster.change(MembershipChange.remove(next.id()), false);
+        client.change(MembershipChange.remove(next.id()), false);
         report("removed " + describe(next));
         return null;
     }
@@ -156,7 +159,7 @@ final class MembersShrinkCommand implements Callable<Integer> {
         String url = member.clientUrl();
         try {
             if (url != null) {
-                cluster.drain(new Endpoint(url));
+                new HealthClient(cluster).drain(new Endpoint(url));
             }
             return url != null;
         } catch (RequestException e) {

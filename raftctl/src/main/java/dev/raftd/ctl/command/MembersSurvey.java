@@ -5,6 +5,7 @@ import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.client.MemberClient;
 import dev.raftd.ctl.client.RequestException;
 import java.util.List;
 import java.util.Optional;
@@ -14,14 +15,14 @@ final class MembersSurvey {
     private MembersSurvey() {}
 
     static MembersResponse collect(Cluster cluster) throws RequestException {
-        MembersResponse answer = cluster.members();
+        MembersResponse answer = new MemberClient(cluster).list();
         Optional<String> leaderUrl = answer.members().stream().filter(m -> m.leader() && m.clientUrl() != null).map(Member::clientUrl)
                 .findFirst();
         if (leaderUrl.isEmpty() || answer.members().stream().noneMatch(MembersSurvey::lacksProgress)) {
             return answer;
         }
         try {
-            return cluster.with(List.of(new Endpoint(leaderUrl.get())), cluster.timeout()).members();
+            return new MemberClient(cluster.with(List.of(new Endpoint(leaderUrl.get())), cluster.timeout())).list();
         } catch (RequestException | IllegalArgumentException e) {
             return answer; // contains everything except the learner's progress
         }

@@ -1,8 +1,9 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.api.ChangePreview;
 import dev.raftd.api.ChangePreview.ConfigStage;
+import dev.raftd.api.ChangePreview;
 import dev.raftd.api.MembersResponse;
+import dev.raftd.ctl.client.MemberClient;
 import dev.raftd.ctl.client.MembershipChange;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.command.MembersAddCommand.NewMember;
@@ -33,7 +34,7 @@ final class MembershipChangeOptions {
     /// @param added the member that the operator must start afterwards; null for none
     int run(Invocation invocation, MembershipChange change, @Nullable NewMember added) throws CommandException, RequestException {
         if (dryRun) {
-            ChangePreview p = invocation.cluster().preview(change);
+            ChangePreview p = new MemberClient(invocation.cluster()).preview(change);
             boolean isAccepted = p.refusal() == null || p.forceable() && force;
             show(invocation, isAccepted ? added : null, p.note(), note -> invocation
                     .showNamed(new ChangePreview(p.change(), p.stages(), p.refusal(), p.forceable(), p.risk(), note), ChangeView::print));
@@ -42,7 +43,7 @@ final class MembershipChangeOptions {
         if (force) {
             confirmForcedChange(invocation, change);
         }
-        MembersResponse members = invocation.cluster().change(change, force);
+        MembersResponse members = new MemberClient(invocation.cluster()).change(change, force);
         show(invocation, added, members.note(), note -> invocation.showNamed(members.withNote(note), MembersView::changed));
         return ExitCode.OK;
     }
@@ -69,7 +70,7 @@ final class MembershipChangeOptions {
         if (dryRun || force || yes) {
             return;
         }
-        ChangePreview preview = invocation.cluster().preview(change);
+        ChangePreview preview = new MemberClient(invocation.cluster()).preview(change);
         ConfigStage before = preview.stages().getFirst();
         ConfigStage after = preview.stages().getLast();
         if (preview.refusal() != null || before.survives() == 0 || after.survives() > 0) {
@@ -92,7 +93,7 @@ final class MembershipChangeOptions {
     }
 
     private void confirmForcedChange(Invocation invocation, MembershipChange change) throws CommandException, RequestException {
-        ChangePreview preview = invocation.cluster().preview(change);
+        ChangePreview preview = new MemberClient(invocation.cluster()).preview(change);
         if (preview.refusal() == null || !preview.forceable()) {
             return;
         }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.raftd.api.OverwrittenResponse.OverwrittenRange;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.client.InspectClient;
 import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Style;
@@ -18,7 +19,7 @@ final class OverwrittenSurvey {
     private OverwrittenSurvey() {}
 
     static List<OverwrittenRange> collect(Cluster cluster, List<Endpoint> members, long from, long to) {
-        return ParallelRequests.values(ParallelRequests.askAll(cluster, members, Cluster::overwritten)).stream()
+        return ParallelRequests.values(ParallelRequests.askAll(cluster, members, member -> new InspectClient(member).overwritten())).stream()
                 .flatMap(answer -> answer.ranges().stream()).filter(range -> range.overlaps(from, to)).toList();
     }
 

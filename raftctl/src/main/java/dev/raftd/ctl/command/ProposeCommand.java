@@ -1,6 +1,7 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.ctl.client.KeyClient;
 import dev.raftd.ctl.client.RequestException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -31,7 +32,7 @@ final class ProposeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandException, RequestException {
         Bytes bytes = new ValueSource(invocation.session().in()).ofLast(spec, value, null);
-        return invocation.show(invocation.member().propose(key, bytes), (entry, out) -> {
+        return invocation.show(new KeyClient(invocation.member()).propose(key, bytes), (entry, out) -> {
             out.message("appended  index " + entry.index() + "  term " + entry.term());
             out.message("this is no acknowledgement: the entry may still be lost; 'why " + entry.index() + "' follows it");
         });

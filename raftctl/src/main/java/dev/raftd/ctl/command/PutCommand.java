@@ -4,6 +4,7 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.KeyClient;
 import dev.raftd.ctl.client.KvOperation.PutKey;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.Printable;
@@ -98,7 +99,7 @@ final class PutCommand implements Callable<Integer> {
 
     private WriteResponse put(Cluster cluster, Bytes bytes) throws RequestException {
         try {
-            return cluster.put(key, bytes, ifRevision, "0".equals(lease) ? null : lease);
+            return new KeyClient(cluster).put(key, bytes, ifRevision, "0".equals(lease) ? null : lease);
         } catch (RequestException e) {
             if (ifRevision != null && ifRevision == 0 && e.problem().code().equals(ErrorCode.COMPARE_FAILED.toString())) {
                 throw e.reworded("the key already exists (" + e.problem().detail() + ")", "remove --if-revision to overwrite it");
@@ -126,7 +127,7 @@ final class PutCommand implements Callable<Integer> {
 
     /// Reads the replaced value. This usually works after the write, because the store keeps old versions until they are compacted.
     private @Nullable Bytes previousValue(Cluster cluster, WriteResponse written) throws RequestException {
-        return written.existed() ? cluster.get(key, written.revision() - 1).kv().value() : null;
+        return written.existed() ? new KeyClient(cluster).get(key, written.revision() - 1).kv().value() : null;
     }
 
     private int showJourney(Cluster cluster, WriteResponse written) {

@@ -4,6 +4,7 @@ import dev.raftd.api.Problem;
 import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.api.ReadyResponse;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.InspectClient;
 import dev.raftd.ctl.client.JsonLines;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.LineOutput;
@@ -63,7 +64,7 @@ final class ReadyCommand implements Callable<Integer> {
 
     private ReadyResponse fetchLast(Cluster cluster, int count) throws RequestException {
         // Requests as many as possible, because there may be any number of heartbeats between the others.
-        List<ReadyTrace> kept = cluster.readys(noHeartbeats ? READYS_MAX : count).readys();
+        List<ReadyTrace> kept = new InspectClient(cluster).readys(noHeartbeats ? READYS_MAX : count).readys();
         List<ReadyTrace> shown = kept.stream().filter(this::isShown).toList();
         if (last != null && shown.size() < count && !kept.isEmpty() && kept.getFirst().seq() > 1) {
             reportMissing("only " + shown.size() + " of " + count + " Readys are available, because the member no longer has those before #"
@@ -83,7 +84,7 @@ final class ReadyCommand implements Callable<Integer> {
 
     /// Opens the stream before it requests the past Readys, so that none is missed. Skips duplicates by their sequence number.
     private int follow(Cluster cluster) throws RequestException {
-        try (JsonLines<ReadyTrace> stream = cluster.followReadys(); Registration _ = invocation.session().interrupts().on(stream::cancel)) {
+        try (JsonLines<ReadyTrace> stream = new InspectClient(cluster).followReadys(); Registration _ = invocation.session().interrupts().on(stream::cancel)) {
             long lastSeq = last == null || last == 0 ? 0 : show(fetchLast(cluster, last));
             long streamedSeq = 0;
             for (ReadyTrace trace = stream.next(); trace != null && !invocation.out().isBroken(); trace = stream.next()) {

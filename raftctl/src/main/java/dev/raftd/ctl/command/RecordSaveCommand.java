@@ -1,5 +1,6 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.ctl.client.InspectClient;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.view.RecordingView;
 import dev.raftd.recording.Recording;
@@ -34,7 +35,7 @@ final class RecordSaveCommand implements Callable<Integer> {
     public Integer call() throws CommandException, RequestException {
         Recording recording = FileArgument.isOutput(file)
                 ? writeTo(FileArgument.binaryOutput(invocation.session()))
-                : new FileDownload(invocation, file, force).save((cluster, _) -> cluster.recording(), RecordSaveCommand::verify);
+                : new FileDownload(invocation, file, force).save((cluster, _) -> new InspectClient(cluster).recording(), RecordSaveCommand::verify);
         invocation.showSaved(file, RecordingView.of(recording, file), RecordingView::print);
         return RecordingFiles.reportMissingEvents(List.of(recording), invocation);
     }
@@ -48,7 +49,7 @@ final class RecordSaveCommand implements Callable<Integer> {
     }
 
     private Recording writeTo(OutputStream out) throws CommandException, RequestException {
-        byte[] bytes = invocation.member().recordingBytes();
+        byte[] bytes = new InspectClient(invocation.member()).recordingBytes();
         try {
             Recording recording = RecordingFiles.requireEnd(Recording.parse(bytes));
             out.write(bytes);

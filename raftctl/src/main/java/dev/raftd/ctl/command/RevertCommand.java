@@ -9,6 +9,7 @@ import dev.raftd.ctl.client.ArchiveClient;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.KeyCursor;
 import dev.raftd.ctl.client.KeySelection;
+import dev.raftd.ctl.client.MemberClient;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.command.RevertPlan.Effect;
 import dev.raftd.ctl.command.RevertPlan.Step;
@@ -164,7 +165,7 @@ final class RevertCommand implements Callable<Integer> {
             Bytes keys = Bytes.utf8(prefix);
             RevertPlanner planner = new RevertPlanner(cluster, deletedOnly, detachEndedLeases, progress);
             KeptPlan kept = KeptPlan.of(invocation.session().environment(),
-                    List.of(cluster.members().clusterId(), prefix, Long.toString(revision), Boolean.toString(deletedOnly)));
+                    List.of(new MemberClient(cluster).list().clusterId(), prefix, Long.toString(revision), Boolean.toString(deletedOnly)));
             RequestException compacted;
             try (RevertPlan plan = new RevertPlan(); KeyCursor past = KeyCursor.of(cluster, KeySelection.of(keys).at(revision))) {
                 planner.compare(keys, past, plan);

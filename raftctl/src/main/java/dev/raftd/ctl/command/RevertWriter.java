@@ -9,6 +9,7 @@ import dev.raftd.api.TxnRequest;
 import dev.raftd.api.TxnResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.EtcdGateway;
+import dev.raftd.ctl.client.KeyClient;
 import dev.raftd.ctl.client.KeySpan;
 import dev.raftd.ctl.client.KeyTransaction;
 import dev.raftd.ctl.client.KvOperation;
@@ -103,11 +104,11 @@ final class RevertWriter {
             revision = EtcdGateway.revision(response);
             count(first, response.path("succeeded").asBoolean());
         } else if (steps.size() == 1) {
-            TxnResponse response = cluster.transaction(transaction(first).plain().orElseThrow());
+            TxnResponse response = new KeyClient(cluster).transaction(transaction(first).plain().orElseThrow());
             revision = response.revision();
             count(first, response.succeeded());
         } else {
-            TxnResponse response = cluster.transaction(new TxnRequest(null, steps.stream()
+            TxnResponse response = new KeyClient(cluster).transaction(new TxnRequest(null, steps.stream()
                     .map(step -> new TxnOperation(null, null, null, null, null, null, transaction(step).plain().orElseThrow())).toList(),
                     null));
             revision = response.revision();

@@ -5,6 +5,7 @@ import dev.raftd.api.MembersResponse;
 import dev.raftd.ctl.client.ArchiveClient;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.client.MemberClient;
 import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.ctl.client.RequestException;
 import java.util.Comparator;
@@ -61,12 +62,12 @@ final class RevisionLookup {
     /// Ignores a member that fails, because another member or the archive may know the time.
     private List<FoundRevision> askOthers() throws RequestException {
         Endpoint asked = cluster.connected();
-        MembersResponse known = cluster.members();
+        MembersResponse known = new MemberClient(cluster).list();
         Set<Endpoint> others = ClusterSurvey.endpoints(cluster, known.members().stream());
         others.remove(asked);
         // behind a tunnel, an advertised URL can lead to another cluster
         return ParallelRequests.values(ParallelRequests.askAll(cluster, others,
-                member -> member.members().clusterId().equals(known.clusterId()) ? ask(member) : null));
+                member -> new MemberClient(member).list().clusterId().equals(known.clusterId()) ? ask(member) : null));
     }
 
     private FoundRevision askArchive(@Nullable FoundRevision estimate) throws RequestException {

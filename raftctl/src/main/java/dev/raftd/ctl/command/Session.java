@@ -1,15 +1,15 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.ctl.shell.ShellState;
-import dev.raftd.ctl.dev.DevFaults;
 import dev.raftd.ctl.client.ClientSecurity;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.MemberConnections;
+import dev.raftd.ctl.dev.DevFaults;
 import dev.raftd.ctl.output.Format;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.shell.Interrupts.Registration;
 import dev.raftd.ctl.shell.Interrupts;
+import dev.raftd.ctl.shell.ShellState;
 import dev.raftd.text.TextInput;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

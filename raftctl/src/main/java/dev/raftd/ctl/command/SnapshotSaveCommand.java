@@ -1,6 +1,7 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.client.SnapshotClient;
 import dev.raftd.ctl.view.SnapshotView;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -37,7 +38,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
             return invocation.showSaved(file, writeTo(FileArgument.binaryOutput(invocation.session())), SnapshotView::print);
         }
         SnapshotView.SnapshotSummary saved = new FileDownload(invocation, file, force).save(
-                (cluster, part) -> cluster.snapshot(serializable, part),
+                (cluster, part) -> new SnapshotClient(cluster).download(serializable, part),
                 (temporary, name) -> SnapshotVerifier.verify(temporary, name, invocation));
         return invocation.show(saved, SnapshotView::print);
     }

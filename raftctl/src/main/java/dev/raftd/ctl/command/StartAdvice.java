@@ -3,6 +3,7 @@ package dev.raftd.ctl.command;
 import dev.raftd.api.Evidence;
 import dev.raftd.ctl.client.Attempt;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.DiagnosisClient;
 import dev.raftd.ctl.command.MembersAddCommand.NewMember;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
@@ -20,7 +21,7 @@ record StartAdvice(Invocation invocation, @Nullable JoinCommand command) {
         Cluster cluster = invocation.cluster();
         // the change is done, so a failure of this request must not fail the command
         return new StartAdvice(invocation,
-                cluster.why(cluster.connected(), 0, cluster.timeout()) instanceof Attempt.Answered<Evidence>(Evidence evidence)
+                new DiagnosisClient(cluster).why(cluster.connected(), 0, cluster.timeout()) instanceof Attempt.Answered<Evidence>(Evidence evidence)
                         ? JoinCommand.of(member.id(), member.peerUrl(), evidence)
                         : null);
     }

@@ -4,6 +4,7 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.MemberClient;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.view.MembersView;
 import java.time.Duration;
@@ -36,7 +37,7 @@ final class TransferCommand implements Callable<Integer> {
                             + " is down: it does not respond, and the leader has no connection to it",
                     "start it, or choose a member that responds in 'raftctl status'");
         }
-        return invocation.showNamed(cluster.transfer(id), MembersView::transferred);
+        return invocation.showNamed(new MemberClient(cluster).transfer(id), MembersView::transferred);
     }
 
     /// Requires the leader's evidence too, because a firewall may hide a healthy member from this client.

@@ -3,6 +3,7 @@ package dev.raftd.ctl.command;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.raftd.api.TxnRequest;
 import dev.raftd.api.TxnResponse;
+import dev.raftd.ctl.client.KeyClient;
 import dev.raftd.ctl.client.KeyTransaction;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.view.EtcdctlJson;
@@ -76,7 +77,7 @@ final class TxnCommand implements Callable<Integer> {
         String source = readsInput ? "standard input" : file == null ? "the argument" : file.toString();
         String text = TextInput.decode(bytes, source);
         if (text.stripLeading().startsWith("{")) {
-            return show(invocation.cluster().transaction(text.getBytes(StandardCharsets.UTF_8)));
+            return show(new KeyClient(invocation.cluster()).transaction(text.getBytes(StandardCharsets.UTF_8)));
         }
         return run(new TxnReader(TextInput.of(new ByteArrayInputStream(bytes), source)).readAll());
     }
@@ -84,7 +85,7 @@ final class TxnCommand implements Callable<Integer> {
     private int run(KeyTransaction transaction) throws CommandException, RequestException {
         Optional<TxnRequest> plain = transaction.plain();
         if (plain.isPresent() && !invocation.isEtcdctlJson()) {
-            return show(invocation.cluster().transaction(plain.get()));
+            return show(new KeyClient(invocation.cluster()).transaction(plain.get()));
         }
         ObjectNode response = invocation.gateway().run(transaction);
         TransactionReport report = TransactionReport.of(transaction, response);

@@ -6,6 +6,7 @@ import dev.raftd.api.KeyChange;
 import dev.raftd.api.RangeResponse;
 import dev.raftd.api.WatchFrame;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.KeyClient;
 import dev.raftd.ctl.client.KeySelection;
 import dev.raftd.ctl.client.KeyWatch;
 import dev.raftd.ctl.client.ReportedKeys;
@@ -188,7 +189,7 @@ final class WatchCommand implements Callable<Integer> {
     private RangeResponse currentKeys(Cluster cluster) throws RequestException {
         while (true) {
             try {
-                RangeResponse keys = cluster.range(KeySelection.of(key()), prefix ? Long.MAX_VALUE : 1);
+                RangeResponse keys = new KeyClient(cluster).range(KeySelection.of(key()), prefix ? Long.MAX_VALUE : 1);
                 return new RangeResponse(keys.index(), keys.revision(),
                         keys.kvs().stream().filter(kv -> prefix || kv.key().equals(key())).toList(), null);
             } catch (RequestException e) {

@@ -8,6 +8,7 @@ import dev.raftd.api.RecoveryAdvice;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.ctl.client.Attempt;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.DiagnosisClient;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.view.WhyView;
@@ -41,7 +42,7 @@ record WhyReport(@JsonUnwrapped Diagnosis diagnosis, @JsonInclude(JsonInclude.In
         }
         List<RecoveryAdvice> partial = new ArrayList<>();
         for (Endpoint member : needsAdvice(diagnosis, evidence) ? members : List.<Endpoint>of()) {
-            Attempt<RecoveryAdvice> attempt = cluster.recovery(member, cluster.timeout().plus(MEMBER_WAIT));
+            Attempt<RecoveryAdvice> attempt = new DiagnosisClient(cluster).recovery(member, cluster.timeout().plus(MEMBER_WAIT));
             if (attempt instanceof Attempt.Answered<RecoveryAdvice>(RecoveryAdvice advice)) {
                 if (isDecided(advice) && !advice.script().isEmpty()) {
                     return new WhyReport(diagnosis, advice);

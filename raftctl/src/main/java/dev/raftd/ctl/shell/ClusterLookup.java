@@ -1,17 +1,17 @@
 package dev.raftd.ctl.shell;
 
-import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import dev.raftd.MemberIds;
-import dev.raftd.api.Member;
-import dev.raftd.ctl.client.MemberNames;
-import java.util.function.Supplier;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Member;
 import dev.raftd.api.StatusResponse.RaftLogStatus;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.ctl.client.AuthClient;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.InspectClient;
+import dev.raftd.ctl.client.KeyClient;
+import dev.raftd.ctl.client.MemberClient;
+import dev.raftd.ctl.client.MemberNames;
 import dev.raftd.ctl.client.NetworkClock;
 import dev.raftd.ctl.client.RequestException;
 import java.time.Duration;
@@ -27,6 +27,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Requests that the shell sends for its prompt and completion. They run on separate threads, so the shell can stop waiting for them long
@@ -87,12 +90,12 @@ final class ClusterLookup implements AutoCloseable {
 
     private static String promptText(Cluster members, String unreachable, AtomicReference<String> provisional) {
         try {
-            StatusResponse status = members.status();
+            StatusResponse status = new InspectClient(members).status();
             UnaryOperator<String> names = MemberNames.onDemand(members);
             for (int i = 0; i < LEADER_POLLS && status.raft().lead() == 0; i++) {
                 provisional.set(names.apply(prompt(status)));
                 LockSupport.parkNanos(LEADER_POLL_NANOS);
-                status = members.status();
+                status = new InspectClient(members).status();
             }
             return names.apply(prompt(status));
         } catch (RequestException e) {
@@ -115,7 +118,7 @@ final class ClusterLookup implements AutoCloseable {
     /// The words that can name a member.
     List<String> memberIds() {
         List<String> known = candidates(() -> {
-            List<Member> members = completion.members().members();
+            List<Member> members = new MemberClient(completion).list().members();
             MemberNames names = new MemberNames(members);
             return members.stream().map(member -> names.label(member.id())).toList();
         });
@@ -135,7 +138,7 @@ final class ClusterLookup implements AutoCloseable {
 
     /// The keys that start with the prefix and are valid UTF-8.
     List<String> keys(String prefix) {
-        return candidates(() -> completion.range(Bytes.utf8(prefix), KEYS_MAX, true).kvs().stream().map(kv -> kv.key().asUtf8())
+        return candidates(() -> new KeyClient(completion).range(Bytes.utf8(prefix), KEYS_MAX, true).kvs().stream().map(kv -> kv.key().asUtf8())
                 .filter(Objects::nonNull).toList());
     }
 

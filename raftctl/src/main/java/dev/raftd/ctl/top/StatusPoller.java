@@ -4,6 +4,8 @@ import dev.raftd.api.Member;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.client.InspectClient;
+import dev.raftd.ctl.client.MemberClient;
 import dev.raftd.ctl.client.MemberNames;
 import dev.raftd.ctl.client.ParallelRequests.Request;
 import dev.raftd.ctl.client.ParallelRequests;
@@ -51,7 +53,7 @@ public final class StatusPoller {
     public StatusPoller(Cluster cluster, Duration timeout) throws RequestException {
         this.cluster = cluster;
         this.timeout = timeout;
-        members = cluster.members().members();
+        members = new MemberClient(cluster).list().members();
     }
 
     /// The names as of the last poll. Any thread may call this.
@@ -65,7 +67,7 @@ public final class StatusPoller {
         List<Request<PolledMember>> requests = new ArrayList<>();
         asked.forEach(member -> requests.add(() -> ask(member)));
         requests.add(() -> {
-            members = cluster.with(cluster.endpoints(), cluster.timeout()).hedgingWithin(timeout).members().members();
+            members = new MemberClient(cluster.with(cluster.endpoints(), cluster.timeout()).hedgingWithin(timeout)).list().members();
             return null;
         });
         long startNanos = System.nanoTime();
@@ -98,6 +100,6 @@ public final class StatusPoller {
     }
 
     private StatusResponse status(Endpoint endpoint) throws RequestException {
-        return cluster.with(List.of(endpoint), cluster.timeout()).status();
+        return new InspectClient(cluster.with(List.of(endpoint), cluster.timeout())).status();
     }
 }

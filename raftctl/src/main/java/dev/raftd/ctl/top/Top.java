@@ -3,6 +3,7 @@ package dev.raftd.ctl.top;
 import dev.raftd.MemberIds;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.MemberClient;
 import dev.raftd.ctl.client.MemberNames;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.LineOutput;
@@ -189,7 +190,7 @@ public final class Top {
 
     private void transfer(long to) {
         try {
-            TransferResponse answer = cluster.transfer(to);
+            TransferResponse answer = new MemberClient(cluster).transfer(to);
             publish(new TopEvent.TransferResult(MemberIds.member(answer.leader()) + " leads term " + answer.term()));
         } catch (RequestException e) {
             publish(new TopEvent.TransferResult(e.problem().code() + ": " + e.problem().detail() + "; " + e.problem().next()));

@@ -4,6 +4,7 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.ClientsResponse;
 import dev.raftd.api.SpaceResponse;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.DiagnosisClient;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.Paragraph;
 import dev.raftd.ctl.output.Printable;
@@ -26,13 +27,13 @@ final class UsagePoller {
     private static final int SPACE_DEPTH = 3;
     private static final int SPACE_CHILDREN_MAX = 6;
 
-    private final Cluster cluster;
+    private final DiagnosisClient diagnosis;
     private final Duration interval;
     private final LongSupplier nanoClock;
     private final Map<TopView, Long> fetchedNanos = new EnumMap<>(TopView.class);
 
     UsagePoller(Cluster cluster, Duration interval, LongSupplier nanoClock) {
-        this.cluster = cluster;
+        diagnosis = new DiagnosisClient(cluster);
         this.interval = interval;
         this.nanoClock = nanoClock;
     }
@@ -75,10 +76,10 @@ final class UsagePoller {
     }
 
     ClientsResponse clients() throws RequestException {
-        return cluster.clients("minute");
+        return diagnosis.clients("minute");
     }
 
     SpaceResponse space() throws RequestException {
-        return cluster.space(Bytes.EMPTY, SPACE_DEPTH, SPACE_CHILDREN_MAX);
+        return diagnosis.space(Bytes.EMPTY, SPACE_DEPTH, SPACE_CHILDREN_MAX);
     }
 }

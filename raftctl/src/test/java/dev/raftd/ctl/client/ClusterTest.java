@@ -67,7 +67,7 @@ class ClusterTest {
     void switchesToTheNextEndpointIfTheConnectionIsRefused() throws RequestException {
         two.on(GET, Samples.got(VALUE));
         Cluster cluster = new Cluster(transport, List.of(new Endpoint(FakeMember.closedUrl()), two.endpoint()), Duration.ofMinutes(1));
-        assertThat(cluster.get(KEY, false).kv().value()).isEqualTo(VALUE);
+        assertThat(new KeyClient(cluster).get(KEY, false).kv().value()).isEqualTo(VALUE);
         assertThat(cluster.connected()).isEqualTo(two.endpoint());
     }
 
@@ -75,7 +75,7 @@ class ClusterTest {
     void triesIpv4IfANameAlsoHasAnIpv6Address() throws RequestException {
         one.on(GET, Samples.got(VALUE));
         Cluster cluster = new Cluster(transport, List.of(new Endpoint("http://localhost:" + one.port())), Duration.ofMinutes(1));
-        assertThat(cluster.get(KEY, false).kv().value()).isEqualTo(VALUE);
+        assertThat(new KeyClient(cluster).get(KEY, false).kv().value()).isEqualTo(VALUE);
     }
 
     @Test
@@ -83,7 +83,7 @@ class ClusterTest {
         String closed = FakeMember.closedUrl();
         one.text(GET, 200, "text/html", "<html>");
         Cluster cluster = new Cluster(transport, List.of(new Endpoint(closed), one.endpoint()), Duration.ofMinutes(1));
-        RequestException failure = failure(() -> cluster.get(KEY, false));
+        RequestException failure = failure(() -> new KeyClient(cluster).get(KEY, false));
         assertThat(failure.kind()).isEqualTo(RequestFailure.UNREACHABLE);
         assertThat(failure.problem().detail()).isEqualTo("no endpoint answered: " + closed + ": connection refused, " + one.url()
                 + ": its answer (HTTP 200, text/html) is not a raftd API response");
@@ -93,7 +93,7 @@ class ClusterTest {
     void retriesAWriteWithALostResponseUnderTheSameNumber() throws RequestException {
         one.hangUp(PUT);
         two.on(PUT, Samples.WRITTEN);
-        WriteResponse written = cluster(one, two).put(KEY, VALUE, null, null);
+        WriteResponse written = new KeyClient(cluster(one, two)).put(KEY, VALUE, null, null);
         assertThat(written).isEqualTo(Samples.WRITTEN);
         assertThat(requestId(one.requests().getFirst())).isEqualTo("7/1").isEqualTo(requestId(two.requests().getFirst()));
     }
@@ -103,7 +103,7 @@ class ClusterTest {
     void escapesDoNotInflateALargeValue(String part) throws Exception {
         Bytes value = Bytes.utf8(part.repeat(30_000));
         one.on(PUT, Samples.WRITTEN);
-        cluster(one).put(KEY, value, null, null);
+        new KeyClient(cluster(one)).put(KEY, value, null, null);
         byte[] body = one.requests().getFirst().getBody().toByteArray();
         assertThat(body.length).isLessThan(value.array().length * 4 / 3 + 100);
         assertThat(ApiJson.strict().readValue(body, PutRequest.class).value()).isEqualTo(value);
@@ -113,8 +113,8 @@ class ClusterTest {
     void numbersEachWrite() throws RequestException {
         one.on(PUT, Samples.WRITTEN);
         Cluster cluster = cluster(one);
-        cluster.put(KEY, VALUE, null, null);
-        cluster.put(KEY, VALUE, null, null);
+        new KeyClient(cluster).put(KEY, VALUE, null, null);
+        new KeyClient(cluster).put(KEY, VALUE, null, null);
         assertThat(one.requests()).extracting(ClusterTest::requestId).containsExactly("7/1", "7/2");
     }
 
@@ -123,8 +123,8 @@ class ClusterTest {
         one.on("POST " + Paths.SESSIONS, new SessionResponse(7)).on("POST " + Paths.SESSIONS, new SessionResponse(8));
         one.on(PUT, Samples.WRITTEN).refuse(PUT, ErrorCode.SESSION_EXPIRED, Outcome.NOT_APPLIED).on(PUT, Samples.WRITTEN);
         Cluster cluster = cluster(one);
-        cluster.put(KEY, VALUE, null, null);
-        assertThat(cluster.put(KEY, VALUE, null, null)).isEqualTo(Samples.WRITTEN);
+        new KeyClient(cluster).put(KEY, VALUE, null, null);
+        assertThat(new KeyClient(cluster).put(KEY, VALUE, null, null)).isEqualTo(Samples.WRITTEN);
         assertThat(one.requests()).extracting(ClusterTest::requestId).containsExactly("null", "7/1", "7/2", "null", "8/1");
     }
 
@@ -132,7 +132,7 @@ class ClusterTest {
     void expiredSessionLeavesTheOutcomeOfALostWriteUnknown() {
         one.hangUp(PUT);
         two.refuse(PUT, ErrorCode.SESSION_EXPIRED, Outcome.NOT_APPLIED);
-        assertThat(failure(() -> cluster(one, two).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        assertThat(failure(() -> new KeyClient(cluster(one, two)).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 
     /// A new session would not recognize the write, so it could be applied twice.
@@ -140,15 +140,15 @@ class ClusterTest {
     void doesNotRepeatAWriteInANewSessionIfItMayHaveBeenApplied() throws RequestException {
         one.on(PUT, Samples.WRITTEN).refuse(PUT, ErrorCode.SESSION_EXPIRED, Outcome.UNKNOWN).on(PUT, Samples.WRITTEN);
         Cluster cluster = cluster(one);
-        cluster.put(KEY, VALUE, null, null);
-        assertThat(failure(() -> cluster.put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        new KeyClient(cluster).put(KEY, VALUE, null, null);
+        assertThat(failure(() -> new KeyClient(cluster).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
         assertThat(one.requests()).extracting(ClusterTest::requestId).containsExactly("7/1", "7/2");
     }
 
     @Test
     void lostResponseLeavesTheOutcomeUnknown() {
         one.hangUp(PUT);
-        RequestException failure = failure(() -> cluster(one).put(KEY, VALUE, null, null));
+        RequestException failure = failure(() -> new KeyClient(cluster(one)).put(KEY, VALUE, null, null));
         assertThat(failure.kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
         assertThat(failure.problem().outcome()).isEqualTo(Outcome.UNKNOWN);
         assertThat(failure.problem().detail()).contains(one.url() + ": the connection was closed");
@@ -158,14 +158,14 @@ class ClusterTest {
     void rejectionByAnotherMemberLeavesTheOutcomeOfALostWriteUnknown() {
         one.hangUp(PUT);
         two.refuse(PUT, ErrorCode.NO_LEADER, Outcome.NOT_APPLIED);
-        assertThat(failure(() -> cluster(one, two).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        assertThat(failure(() -> new KeyClient(cluster(one, two)).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 
     @Test
     void overloadOfAnotherMemberLeavesTheOutcomeOfALostWriteUnknown() {
         one.hangUp(PUT);
         two.refuse(PUT, ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
-        RequestException failure = failure(() -> cluster(one, two).put(KEY, VALUE, null, null));
+        RequestException failure = failure(() -> new KeyClient(cluster(one, two)).put(KEY, VALUE, null, null));
         assertThat(failure.kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
         assertThat(failure.problem().detail()).contains(one.url() + ": the connection was closed", two.url() + ": overloaded");
     }
@@ -174,7 +174,7 @@ class ClusterTest {
     void failedComparisonSettlesTheOutcomeOfALostWrite() {
         one.hangUp(PUT);
         two.refuse(PUT, ErrorCode.COMPARE_FAILED, Outcome.NOT_APPLIED);
-        RequestException failure = failure(() -> cluster(one, two).put(KEY, VALUE, null, null));
+        RequestException failure = failure(() -> new KeyClient(cluster(one, two)).put(KEY, VALUE, null, null));
         assertThat(failure.kind()).isEqualTo(RequestFailure.REFUSED);
         assertThat(failure.problem().code()).isEqualTo("compare_failed");
     }
@@ -184,7 +184,7 @@ class ClusterTest {
         one.hangUp("POST /v1/members");
         two.on("POST /v1/members", Samples.members());
         MemberAddRequest member = new MemberAddRequest(4, "http://127.0.0.1:1", false);
-        assertThat(failure(() -> cluster(one, two).change(MembershipChange.add(member), false)).kind())
+        assertThat(failure(() -> new MemberClient(cluster(one, two)).change(MembershipChange.add(member), false)).kind())
                 .isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
         assertThat(two.requests()).isEmpty();
     }
@@ -194,9 +194,9 @@ class ClusterTest {
     void sendsAMembershipChangeOnAFreshConnection() throws RequestException {
         one.on("GET /v1/members", Samples.members()).on("DELETE /v1/members/3", Samples.members());
         Cluster cluster = cluster(one);
-        cluster.members();
-        cluster.members();
-        cluster.change(MembershipChange.remove(3), false);
+        new MemberClient(cluster).list();
+        new MemberClient(cluster).list();
+        new MemberClient(cluster).change(MembershipChange.remove(3), false);
         assertThat(one.requests()).extracting(RecordedRequest::getConnectionIndex).containsExactly(0, 0, 1);
     }
 
@@ -204,7 +204,7 @@ class ClusterTest {
     void sendsAMembershipChangeToTheNextEndpointIfNoMemberReceivedIt() throws RequestException {
         two.on("DELETE /v1/members/3", Samples.members(Samples.member(1, null, true)));
         Cluster cluster = new Cluster(transport, List.of(new Endpoint(FakeMember.closedUrl()), two.endpoint()), Duration.ofMinutes(1));
-        assertThat(cluster.change(MembershipChange.remove(3), false).members()).hasSize(1);
+        assertThat(new MemberClient(cluster).change(MembershipChange.remove(3), false).members()).hasSize(1);
     }
 
     @ParameterizedTest
@@ -214,14 +214,14 @@ class ClusterTest {
     void triesTheNextMemberIfThisOneCannotServe(ErrorCode code) throws RequestException {
         one.refuse(PUT, code, Outcome.NOT_APPLIED);
         two.on(PUT, Samples.WRITTEN);
-        assertThat(cluster(one, two).put(KEY, VALUE, null, null)).isEqualTo(Samples.WRITTEN);
+        assertThat(new KeyClient(cluster(one, two)).put(KEY, VALUE, null, null)).isEqualTo(Samples.WRITTEN);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"COMPARE_FAILED", "VALUE_TOO_LARGE", "OVERLOADED", "KEY_NOT_FOUND"})
     void acceptsErrorsThatEveryMemberWouldReport(ErrorCode code) {
         one.refuse(PUT, code, Outcome.NOT_APPLIED);
-        RequestException failure = failure(() -> cluster(one, two).put(KEY, VALUE, null, null));
+        RequestException failure = failure(() -> new KeyClient(cluster(one, two)).put(KEY, VALUE, null, null));
         assertThat(failure.kind()).isEqualTo(RequestFailure.REFUSED);
         assertThat(failure.problem().code()).isEqualTo(code.toString());
         assertThat(two.requests()).isEmpty();
@@ -230,7 +230,7 @@ class ClusterTest {
     @Test
     void reportsAnUnknownOutcome() {
         one.refuse(PUT, ErrorCode.TIMEOUT, Outcome.UNKNOWN);
-        RequestException failure = failure(() -> cluster(one).put(KEY, VALUE, null, null));
+        RequestException failure = failure(() -> new KeyClient(cluster(one)).put(KEY, VALUE, null, null));
         assertThat(failure.kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
         assertThat(failure.problem().code()).isEqualTo("timeout");
     }
@@ -239,7 +239,7 @@ class ClusterTest {
     void outcomeStaysUnknownWhenTheNextMemberRejectsTheRetry() {
         one.refuse(PUT, ErrorCode.TIMEOUT, Outcome.UNKNOWN);
         two.refuse(PUT, ErrorCode.NO_LEADER, Outcome.NOT_APPLIED);
-        assertThat(failure(() -> cluster(one, two).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        assertThat(failure(() -> new KeyClient(cluster(one, two)).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 
     /// These errors say nothing about the first attempt, which may still be applied.
@@ -248,7 +248,7 @@ class ClusterTest {
     void outcomeStaysUnknownWhenTheRetryIsRejectedBeforeItIsCompared(ErrorCode code) {
         one.refuse(PUT, ErrorCode.LEADER_CHANGED, Outcome.UNKNOWN);
         two.refuse(PUT, code, Outcome.NOT_APPLIED);
-        RequestException failure = failure(() -> cluster(one, two).put(KEY, VALUE, null, null));
+        RequestException failure = failure(() -> new KeyClient(cluster(one, two)).put(KEY, VALUE, null, null));
         assertThat(failure.kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
         assertThat(failure.problem().detail()).isEqualTo("the request was sent, but its outcome is unknown: " + one.url()
                 + ": leader_changed, " + two.url() + ": " + code);
@@ -259,8 +259,8 @@ class ClusterTest {
     void retriesOnceIfAPooledConnectionIsClosed() throws RequestException {
         one.on(PUT, Samples.WRITTEN).hangUp(PUT).on(PUT, Samples.WRITTEN);
         Cluster cluster = cluster(one);
-        cluster.put(KEY, VALUE, null, null);
-        assertThat(cluster.put(KEY, VALUE, null, null)).isEqualTo(Samples.WRITTEN);
+        new KeyClient(cluster).put(KEY, VALUE, null, null);
+        assertThat(new KeyClient(cluster).put(KEY, VALUE, null, null)).isEqualTo(Samples.WRITTEN);
         assertThat(requestId(one.requests().get(1))).isEqualTo(requestId(one.requests().get(2)));
     }
 
@@ -268,9 +268,9 @@ class ClusterTest {
     void outcomeIsUnknownIfTheMemberCrashesWhileItHandlesAWriteOnAPooledConnection() throws RequestException {
         one.on(PUT, Samples.WRITTEN).stall(PUT);
         Cluster cluster = cluster(one);
-        cluster.put(KEY, VALUE, null, null);
+        new KeyClient(cluster).put(KEY, VALUE, null, null);
         one.when("/v1/kv/k", () -> Thread.ofVirtual().start(one::close));
-        assertThat(failure(() -> cluster.put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        assertThat(failure(() -> new KeyClient(cluster).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 
     @ParameterizedTest
@@ -278,8 +278,8 @@ class ClusterTest {
     void outcomeIsUnknownIfAPooledConnectionIsClosedAndTheRetryIsRejected(ErrorCode code) throws RequestException {
         one.on(PUT, Samples.WRITTEN).hangUp(PUT).refuse(PUT, code, Outcome.NOT_APPLIED);
         Cluster cluster = cluster(one);
-        cluster.put(KEY, VALUE, null, null);
-        assertThat(failure(() -> cluster.put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        new KeyClient(cluster).put(KEY, VALUE, null, null);
+        assertThat(failure(() -> new KeyClient(cluster).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 
     @Test
@@ -289,7 +289,7 @@ class ClusterTest {
         one.stall(GET);
         two.on(GET, Samples.got(VALUE));
         Cluster cluster = new Cluster(transport, List.of(one.endpoint(), two.endpoint()), Duration.ofMillis(400));
-        assertThat(cluster.get(KEY, false).kv().value()).isEqualTo(VALUE);
+        assertThat(new KeyClient(cluster).get(KEY, false).kv().value()).isEqualTo(VALUE);
     }
 
     /// The first member answers only after the second has received the same write.
@@ -299,7 +299,7 @@ class ClusterTest {
         one.on(PUT, Samples.WRITTEN).when("/v1/kv/k", repeated::join);
         two.stall(PUT).when("/v1/kv/k", () -> repeated.complete(null));
         Cluster cluster = cluster(one, two).hedgingWithin(Duration.ofMillis(20));
-        ApiRequest<WriteResponse> write = cluster.putRequest(KEY, VALUE, WriteResponse.class);
+        ApiRequest<WriteResponse> write = new KeyClient(cluster).putRequest(KEY, VALUE, WriteResponse.class);
         assertThat(cluster.send(write)).isEqualTo(Samples.WRITTEN);
         assertThat(cluster.connected()).isEqualTo(one.endpoint());
         assertThat(two.requests().getFirst().getHeaders().get(Paths.IDEMPOTENCY_KEY)).isEqualTo(write.id().value());
@@ -310,10 +310,10 @@ class ClusterTest {
         one.on(GET, Samples.got(VALUE));
         Cluster cluster = cluster(one);
         cluster.cancel();
-        assertThat(failure(() -> cluster.get(KEY, false)).kind()).isEqualTo(RequestFailure.INTERRUPTED);
-        assertThat(failure(cluster::followReadys).kind()).isEqualTo(RequestFailure.INTERRUPTED);
+        assertThat(failure(() -> new KeyClient(cluster).get(KEY, false)).kind()).isEqualTo(RequestFailure.INTERRUPTED);
+        assertThat(failure(new InspectClient(cluster)::followReadys).kind()).isEqualTo(RequestFailure.INTERRUPTED);
         cluster.resume();
-        assertThat(cluster.get(KEY, false).kv().value()).isEqualTo(VALUE);
+        assertThat(new KeyClient(cluster).get(KEY, false).kv().value()).isEqualTo(VALUE);
     }
 
     /// A request that never waits for the network stands for the work of this process.
@@ -323,16 +323,16 @@ class ClusterTest {
     void theOwnWorkOfThisProcessExtendsTheTimeoutOfAReadButNotForEver() throws RequestException {
         one.slow("GET /v1/status", Duration.ofMillis(2_500), Samples.status(1, 1, 122, 122)).stall(GET);
         transport.clock().requestStarted();
-        assertThat(new Cluster(transport, List.of(one.endpoint()), Duration.ofSeconds(2)).status().self().id()).isEqualTo(1);
+        assertThat(new InspectClient(new Cluster(transport, List.of(one.endpoint()), Duration.ofSeconds(2))).status().self().id()).isEqualTo(1);
         Cluster hasty = new Cluster(transport, List.of(one.endpoint()), Duration.ofMillis(100));
-        assertThat(failure(() -> hasty.get(KEY, false)).problem().detail()).contains("no answer within");
+        assertThat(failure(() -> new KeyClient(hasty).get(KEY, false)).problem().detail()).contains("no answer within");
     }
 
     @Test
     void stopsAtTheDeadline() {
         one.stall(GET);
         Cluster cluster = new Cluster(transport, List.of(one.endpoint()), Duration.ofMillis(100));
-        assertThat(failure(() -> cluster.get(KEY, false)).problem().detail()).contains("no answer within");
+        assertThat(failure(() -> new KeyClient(cluster).get(KEY, false)).problem().detail()).contains("no answer within");
     }
 
     @Test
@@ -341,7 +341,7 @@ class ClusterTest {
     void outcomeOfAWriteIsUnknownAtTheDeadline() {
         one.stall(PUT);
         Cluster cluster = new Cluster(transport, List.of(one.endpoint()), Duration.ofSeconds(15));
-        assertThat(failure(() -> cluster.put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        assertThat(failure(() -> new KeyClient(cluster).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 
     @ParameterizedTest
@@ -349,7 +349,7 @@ class ClusterTest {
             "{\"index\":1,\"revision\":1,\"kv\":{\"key\":\"k\"}}", "{\"index\":1} trailing", "{\"index\":1,\"index\":2}"})
     void rejectsInvalidResponses(String body) {
         one.text(GET, 200, "application/json", body);
-        RequestException failure = failure(() -> cluster(one).get(KEY, false));
+        RequestException failure = failure(() -> new KeyClient(cluster(one)).get(KEY, false));
         assertThat(failure.kind()).isEqualTo(RequestFailure.UNREACHABLE);
         assertThat(failure.problem().detail()).contains("is not a raftd API response");
     }
@@ -358,7 +358,7 @@ class ClusterTest {
     @CsvSource({"301, text/html", "404, text/html", "500, application/json", "502, text/plain"})
     void errorOfAProxyLeavesTheOutcomeUnknown(int status, String type) {
         one.text(PUT, status, type, "{\"oops\":1}");
-        assertThat(failure(() -> cluster(one).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        assertThat(failure(() -> new KeyClient(cluster(one)).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 
     /// A response that takes longer than the request deadline, but is never silent for long.
@@ -385,8 +385,8 @@ class ClusterTest {
         one.on("GET /v1/snapshot", slow(body)).on("GET /v1/record", slow(body));
         try (MemberConnections impatient = new MemberConnections(Duration.ofMillis(500), Duration.ofMillis(500))) {
             Cluster cluster = new Cluster(impatient, List.of(one.endpoint()), Duration.ofMillis(500));
-            assertThat(length(cluster.snapshot(false, null))).isEqualTo(body.length());
-            assertThat(length(cluster.recording())).isEqualTo(body.length());
+            assertThat(length(new SnapshotClient(cluster).download(false, null))).isEqualTo(body.length());
+            assertThat(length(new InspectClient(cluster).recording())).isEqualTo(body.length());
         }
     }
 
@@ -398,7 +398,7 @@ class ClusterTest {
         one.text("GET /v1/status", 200, "application/json", status).on("GET /v1/snapshot", new MockResponse.Builder().code(200).body("xy")
                 .headersDelay(600, TimeUnit.MILLISECONDS).throttleBody(1, 1, TimeUnit.HOURS).build());
         try (MemberConnections impatient = new MemberConnections(Duration.ofMillis(200), Duration.ofMillis(200))) {
-            Download download = new Cluster(impatient, List.of(one.endpoint()), Duration.ofMinutes(1)).snapshot(false, null);
+            Download download = new SnapshotClient(new Cluster(impatient, List.of(one.endpoint()), Duration.ofMinutes(1))).download(false, null);
             assertThat(failure(() -> length(download)).problem().detail()).endsWith("nothing arrived for 200 ms");
         }
     }
@@ -409,7 +409,7 @@ class ClusterTest {
     void silentDownloadTimesOut() throws RequestException {
         one.on("GET /v1/snapshot", new MockResponse.Builder().code(200).body("xy").throttleBody(1, 1, TimeUnit.HOURS).build());
         try (MemberConnections impatient = new MemberConnections(Duration.ofMillis(200), Duration.ofMillis(200))) {
-            Download download = new Cluster(impatient, List.of(one.endpoint()), Duration.ofMinutes(1)).snapshot(false, null);
+            Download download = new SnapshotClient(new Cluster(impatient, List.of(one.endpoint()), Duration.ofMinutes(1))).download(false, null);
             assertThat(failure(() -> length(download)).problem().detail()).endsWith("broke after 1 of 2 bytes: nothing arrived for 200 ms");
         }
     }
@@ -421,7 +421,7 @@ class ClusterTest {
         String line = FakeMember.json(new ReadyTrace(1, 7, "T", "seven\n")) + "\n";
         one.on("GET /v1/ready/stream", slow(line.repeat(10)));
         Cluster cluster = new Cluster(transport, List.of(one.endpoint()), Duration.ofMillis(500));
-        try (JsonLines<ReadyTrace> follower = cluster.followReadys()) {
+        try (JsonLines<ReadyTrace> follower = new InspectClient(cluster).followReadys()) {
             for (int i = 0; i < 10; i++) {
                 assertThat(follower.next()).isNotNull();
             }
@@ -436,7 +436,7 @@ class ClusterTest {
         one.on("GET /v1/ready/stream", new MockResponse.Builder().code(200).body(line + line)
                 .throttleBody(line.length(), 1, TimeUnit.HOURS).build());
         try (MemberConnections impatient = new MemberConnections(Duration.ofSeconds(1), Duration.ofSeconds(1));
-                JsonLines<ReadyTrace> follower = new Cluster(impatient, List.of(one.endpoint()), Duration.ofMinutes(1)).followReadys()) {
+                JsonLines<ReadyTrace> follower = new InspectClient(new Cluster(impatient, List.of(one.endpoint()), Duration.ofMinutes(1))).followReadys()) {
             assertThat(follower.next()).isNotNull();
             assertThat(failure(follower::next).problem().detail()).isEqualTo("the member stopped responding");
         }
@@ -446,7 +446,7 @@ class ClusterTest {
     void limitsTheSizeOfAResponse() {
         Buffer body = new Buffer().write(new byte[MemberConnections.ANSWER_BYTES_MAX + 1]);
         one.on(GET, new MockResponse.Builder().code(200).body(body).build());
-        assertThat(failure(() -> cluster(one).get(KEY, false)).problem().detail()).contains("larger than");
+        assertThat(failure(() -> new KeyClient(cluster(one)).get(KEY, false)).problem().detail()).contains("larger than");
     }
 
     @Test
@@ -454,7 +454,7 @@ class ClusterTest {
         one.text(GET, 200, "application/json",
                 "{\"index\":1,\"revision\":1,\"novelty\":{},\"kv\":{\"key\":\"k\",\"value\":{\"base64\":\"/w==\"},\"createRevision\":1,"
                         + "\"modRevision\":1,\"version\":1}}");
-        assertThat(cluster(one).get(KEY, false).kv().value().array()).containsExactly(0xff);
+        assertThat(new KeyClient(cluster(one)).get(KEY, false).kv().value().array()).containsExactly(0xff);
     }
 
     @Test
@@ -463,7 +463,7 @@ class ClusterTest {
                 new RangeResponse(1, 1, List.of(Samples.kv("a", "1"), Samples.kv("b c", "2")), "YiBj"));
         one.on("GET /v1/kv?prefix=&limit=1&serializable=false&revision=1&page=YiBj",
                 new RangeResponse(2, 2, List.of(Samples.kv("d", "3")), "ZA"));
-        RangeResponse range = cluster(one).range(Bytes.EMPTY, 3, false);
+        RangeResponse range = new KeyClient(cluster(one)).range(Bytes.EMPTY, 3, false);
         assertThat(range.kvs()).extracting(kv -> kv.key().toString()).containsExactly("a", "b c", "d");
         assertThat(range.next()).isEqualTo("ZA");
     }
@@ -501,7 +501,7 @@ class ClusterTest {
     @Test
     void sendsTheEncodedKeyUnchanged() throws RequestException {
         one.on("GET /v1/kv/a%2Fb%25%20%C3%A9", Samples.got(VALUE));
-        assertThat(cluster(one).get(Bytes.utf8("a/b% é"), false).kv().value()).isEqualTo(VALUE);
+        assertThat(new KeyClient(cluster(one)).get(Bytes.utf8("a/b% é"), false).kv().value()).isEqualTo(VALUE);
     }
 
     /// A member without a leader waits for an election before it answers, which takes most of the client's timeout.
@@ -512,7 +512,7 @@ class ClusterTest {
         one.refuseAfter(GET, Duration.ofSeconds(2), ErrorCode.NO_LEADER);
         List<Endpoint> endpoints = List.of(one.endpoint(), new Endpoint(FakeMember.closedUrl()), new Endpoint(FakeMember.closedUrl()));
         Cluster cluster = new Cluster(transport, endpoints, Duration.ofMillis(3_600));
-        assertThat(failure(() -> cluster.get(KEY, false)).problem().code()).isEqualTo("no_leader");
+        assertThat(failure(() -> new KeyClient(cluster).get(KEY, false)).problem().code()).isEqualTo("no_leader");
     }
 
     @Test
@@ -522,6 +522,6 @@ class ClusterTest {
         one.stall(PUT);
         two.refuse(PUT, ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
         Cluster cluster = new Cluster(transport, List.of(one.endpoint(), two.endpoint()), Duration.ofSeconds(15));
-        assertThat(failure(() -> cluster.put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        assertThat(failure(() -> new KeyClient(cluster).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 }

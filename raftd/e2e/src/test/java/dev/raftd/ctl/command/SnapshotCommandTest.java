@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.ctl.client.FakeMember;
+import dev.raftd.ctl.client.SnapshotClient;
 import dev.raftd.ctl.command.Ctl.Run;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.raftpb.ConfState;
@@ -144,7 +145,7 @@ class SnapshotCommandTest {
             Invocation invocation = new RootCommand(session, null).invocation();
             new FileDownload(invocation, file, false,
                     channel -> synced.add(channel.size() == SNAPSHOT.length ? "file, named: " + Files.exists(file) : "directory"))
-                    .save((cluster, part) -> cluster.snapshot(false, part),
+                    .save((cluster, part) -> new SnapshotClient(cluster).download(false, part),
                             (temporary, name) -> SnapshotVerifier.verify(temporary, name, invocation));
         }
         assertThat(synced).containsExactly("file, named: false", "directory");

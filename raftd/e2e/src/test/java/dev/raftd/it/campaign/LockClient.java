@@ -4,6 +4,7 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.LeaseResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.client.LeaseClient;
 import dev.raftd.ctl.client.LockQueue;
 import dev.raftd.ctl.client.MemberConnections;
 import dev.raftd.ctl.client.RequestException;
@@ -64,7 +65,7 @@ final class LockClient implements Callable<Void> {
     private void holdOnce(Cluster cluster) {
         try {
             long sentNanos = System.nanoTime();
-            LeaseResponse lease = cluster.grantLease(TTL_SECONDS);
+            LeaseResponse lease = new LeaseClient(cluster).grant(TTL_SECONDS);
             LockQueue queue = new LockQueue(cluster, Bytes.utf8(name));
             LockQueue.Place place = queue.join(lease.id(), Bytes.utf8("client"));
             if (queue.await(place, _ -> {})) {
@@ -83,7 +84,7 @@ final class LockClient implements Callable<Void> {
             for (int i = random.nextInt(RENEWALS_MAX); i > 0; i--) {
                 pause();
                 long sentNanos = System.nanoTime();
-                cluster.keepAlive(lease.id());
+                new LeaseClient(cluster).keepAlive(lease.id());
                 endNanos = sentNanos + ttlNanos;
             }
         } catch (RequestException e) {
@@ -92,7 +93,7 @@ final class LockClient implements Callable<Void> {
         boolean isReleased = random.nextBoolean();
         holders.add(name, new LockHolders.Holder(token, fromNanos, isReleased ? Math.min(endNanos, System.nanoTime()) : endNanos));
         if (isReleased) {
-            cluster.revokeLease(lease.id());
+            new LeaseClient(cluster).revoke(lease.id());
         }
     }
 }

@@ -3,12 +3,13 @@ package dev.raftd.it.campaign;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
 import dev.raftd.api.Outcome;
-import dev.raftd.api.TxnRequest;
 import dev.raftd.api.TxnRequest.TxnCondition;
 import dev.raftd.api.TxnRequest.TxnOperation;
+import dev.raftd.api.TxnRequest;
 import dev.raftd.api.TxnResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.client.KeyClient;
 import dev.raftd.ctl.client.MemberConnections;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.it.campaign.TransactionHistory.Committed;
@@ -107,7 +108,7 @@ final class TransactionClient implements Callable<Void> {
         List<TxnOperation> then = puts.entrySet().stream().map(e -> TxnOperation.put(e.getKey(), e.getValue(), null)).toList();
         List<TxnOperation> otherwise = puts.keySet().stream().map(key -> TxnOperation.get(key, false)).toList();
         try {
-            TxnResponse response = cluster.transaction(new TxnRequest(conditions, then, otherwise));
+            TxnResponse response = new KeyClient(cluster).transaction(new TxnRequest(conditions, then, otherwise));
             return response.succeeded() ? new Committed(response.revision()) : new Compared(response.revision(), found(response));
         } catch (RequestException e) {
             boolean isRejected = switch (e.kind()) {
