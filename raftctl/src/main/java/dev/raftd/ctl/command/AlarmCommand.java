@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.raftd.ctl.client.EtcdGateway;
 import dev.raftd.ctl.client.RequestException;
-import dev.raftd.ctl.command.CommandTree.Configured;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.view.EtcdctlJson;
 import dev.raftd.why.CauseCode;

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.ctl.client.AuthClient;
 import dev.raftd.ctl.client.RequestException;
-import dev.raftd.ctl.command.CommandTree.Configured;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine;

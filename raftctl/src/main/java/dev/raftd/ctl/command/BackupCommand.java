@@ -3,7 +3,6 @@ package dev.raftd.ctl.command;
 import dev.raftd.api.ArchiveReport;
 import dev.raftd.ctl.client.ArchiveClient;
 import dev.raftd.ctl.client.RequestException;
-import dev.raftd.ctl.command.CommandTree.Configured;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import java.util.concurrent.Callable;

@@ -15,7 +15,6 @@ import dev.raftd.ctl.client.DiagnosisClient;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.InspectClient;
 import dev.raftd.ctl.client.RequestException;
-import dev.raftd.ctl.command.CommandTree.Configured;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.recording.Recording;
@@ -132,7 +131,7 @@ final class BundleCommand implements Callable<Integer>, Configured {
         } catch (FileAlreadyExistsException e) {
             throw CommandException.usage("file_exists", target + " already exists", "use another name");
         } catch (IOException e) {
-            throw FileDownload.ioError("cannot write " + target, e);
+            throw CommandException.io("cannot write " + target, e);
         }
         survey.silent().stream().filter(member -> member.how() == ClusterEvidence.SilentMember.FailureKind.NOT_ASKED)
                 .forEach(member -> skipped.add(member.url() + ": " + member.detail()));

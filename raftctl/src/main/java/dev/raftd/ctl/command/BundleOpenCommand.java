@@ -73,7 +73,7 @@ final class BundleOpenCommand implements Callable<Integer> {
                 yield invocation.show(new IncidentReport(0, members, silent), IncidentsView::print);
             }
             case journey -> {
-                JourneyCommand.show(invocation, read(BundleCommand.JOURNEY, Journey.class));
+                JourneySurvey.show(invocation, read(BundleCommand.JOURNEY, Journey.class));
                 yield ExitCode.OK;
             }
             case replay -> ReplayCommand.interactive(invocation, recordings());
@@ -95,7 +95,7 @@ final class BundleOpenCommand implements Callable<Integer> {
         } catch (ZipException e) {
             throw damaged(e);
         } catch (IOException e) {
-            throw FileDownload.ioError("cannot read " + file, e);
+            throw CommandException.io("cannot read " + file, e);
         }
         if (recordings.isEmpty()) {
             throw new CommandException(ExitCode.REFUSED, "not_in_bundle", file + " has no recordings",
@@ -137,7 +137,7 @@ final class BundleOpenCommand implements Callable<Integer> {
         } catch (ZipException | JsonProcessingException e) {
             throw damaged(e);
         } catch (IOException e) {
-            throw FileDownload.ioError("cannot read " + file, e);
+            throw CommandException.io("cannot read " + file, e);
         }
     }
 }

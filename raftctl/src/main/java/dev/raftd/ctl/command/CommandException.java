@@ -1,6 +1,8 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.text.InvalidTextException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 
 /// A command failed for a reason other than a failed request, such as wrong usage or an unreadable file.
 final class CommandException extends Exception {
@@ -30,6 +32,12 @@ final class CommandException extends Exception {
 
     static CommandException of(InvalidTextException e) {
         return usage("invalid_text", String.valueOf(e.getMessage()), "then run the command again");
+    }
+
+    static CommandException io(String what, IOException e) {
+        String reason = e instanceof NoSuchFileException ? "no such file" : String.valueOf(e.getMessage());
+        return new CommandException(ExitCode.IO_ERROR, "io", what + ": " + reason,
+                "check the path and the disk, or the program that reads the pipe");
     }
 
     int exitCode() {

@@ -1,7 +1,6 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.ctl.dev.DevFaults;
-import dev.raftd.ctl.output.Format;
 import dev.raftd.ctl.shell.CommandRunner;
 import dev.raftd.ctl.shell.ShellState;
 import dev.raftd.text.TextInput;
@@ -21,7 +20,6 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
-import picocli.CommandLine.ScopeType;
 import picocli.CommandLine;
 
 /// The tree of all commands. Parses a command line and runs its command.
@@ -82,7 +80,7 @@ public final class CommandTree implements CommandRunner {
         commands.put("follow", FollowSourceCommand::new);
         commands.put("bench", BenchCommand::new);
         commands.put("lab", LabCommand::new);
-        commands.put("dev", DevCommand::new);
+        commands.put("dev", invocation -> new DevCommand(invocation, CommandTree::new));
         commands.put("kill", FaultCommand.Kill::new);
         commands.put("start", FaultCommand.Start::new);
         commands.put("restart", FaultCommand.Restart::new);
@@ -93,12 +91,12 @@ public final class CommandTree implements CommandRunner {
         commands.put("slow-disk", FaultCommand.SlowDisk::new);
         commands.put("hold-apply", FaultCommand.HoldApply::new);
         commands.put("heal", FaultCommand.Heal::new);
-        commands.put("shell", ShellCommand::new);
+        commands.put("shell", invocation -> new ShellCommand(invocation, CommandTree::new));
         commands.put("connect", ConnectCommand::new);
         commands.put("clear", ClearCommand::new);
-        commands.put("completion", CompletionCommand::new);
+        commands.put("completion", invocation -> new CompletionCommand(invocation, CommandTree::new));
         commands.put("version", VersionCommand::new);
-        commands.put("help", HelpCommand::new);
+        commands.put("help", invocation -> new HelpCommand(invocation, CommandGroup::printNames));
         return commands;
     }
 
@@ -168,7 +166,7 @@ public final class CommandTree implements CommandRunner {
             }
         });
         CommandGroup.listIn(line.getCommandSpec().usageMessage());
-        root.security.addKeyOption(line);
+        root.options.configure(line);
         line.getCommandSpec().exitCodeOnInvalidInput(ExitCode.USAGE).exitCodeOnExecutionException(ExitCode.BUG);
         FailureMapper failures = new FailureMapper(session, invocation, words);
         return line.setExpandAtFiles(false).setAllowSubcommandsAsOptionParameters(true).setCaseInsensitiveEnumValuesAllowed(true)
@@ -185,15 +183,15 @@ public final class CommandTree implements CommandRunner {
     private static int runLast(ParseResult line) {
         for (ParseResult parent = line; parent.hasSubcommand(); parent = parent.subcommand()) {
             for (ArgSpec argument : parent.matchedArgs()) {
-                String name = argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
-                if (argument.scopeType() == ScopeType.LOCAL && !name.equals(SecurityOptions.KEY)) {
+                if (!GlobalOptions.isInherited(argument)) {
+                    String name = argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
                     throw new ParameterException(parent.commandSpec().commandLine(),
                             name + " and '" + parent.subcommand().commandSpec().name() + "' cannot be combined");
                 }
             }
         }
         CommandLine last = line.asCommandLineList().getLast();
-        if (((RootCommand) line.commandSpec().userObject()).etcdctlFormat == Format.ETCDCTL_JSON
+        if (((RootCommand) line.commandSpec().userObject()).options.asksForEtcdctlJson()
                 && WITHOUT_ETCDCTL_JSON.contains(last.getCommandSpec().qualifiedName())) {
             throw new ParameterException(last, "-w json: this command cannot print etcdctl's JSON; use -o json for raftctl's");
         }
@@ -205,10 +203,5 @@ public final class CommandTree implements CommandRunner {
         if (command instanceof Configured configured) {
             configured.configure(line.getSubcommands().get(name));
         }
-    }
-
-    /// A command with settings that annotations cannot express, such as subcommands with constructor arguments.
-    interface Configured {
-        void configure(CommandLine self);
     }
 }

@@ -1,7 +1,9 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.ctl.shell.CommandRunner;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -12,6 +14,7 @@ import picocli.CommandLine.Parameters;
         "zsh: raftctl completion zsh > DIR/_raftctl, where DIR is in $fpath"})
 public final class CompletionCommand implements Callable<Integer> {
     private final Invocation invocation;
+    private final Function<Session, CommandRunner> runners;
 
     enum ShellKind {
         BASH,
@@ -26,13 +29,15 @@ public final class CompletionCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "bash|zsh", description = "Shell that will use the script.")
     private ShellKind shell = ShellKind.BASH;
 
-    CompletionCommand(Invocation invocation) {
+    /// @param runners creates the command tree for a session
+    CompletionCommand(Invocation invocation, Function<Session, CommandRunner> runners) {
         this.invocation = invocation;
+        this.runners = runners;
     }
 
     @Override
     public Integer call() {
-        Completion completion = new Completion(new CommandTree(invocation.session()).commands());
+        Completion completion = new Completion(runners.apply(invocation.session()).commands());
         String script = switch (shell) {
             case BASH -> completion.bash();
             case ZSH -> completion.zsh();

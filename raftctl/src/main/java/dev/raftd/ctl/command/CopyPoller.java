@@ -24,7 +24,7 @@ final class CopyPoller implements AutoCloseable {
     @Nullable
     CopyReport read() throws CommandException {
         try {
-            return FollowSourceCommand.survey(cluster);
+            return CopySurvey.collect(cluster);
         } catch (CommandException e) {
             if (e.exitCode() == ExitCode.UNREACHABLE) {
                 return null;

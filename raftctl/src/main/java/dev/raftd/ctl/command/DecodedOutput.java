@@ -61,8 +61,7 @@ final class DecodedOutput {
             }
         } catch (UndecodableException e) {
             exitCode = ExitCode.DAMAGED;
-            FailureMapper.print(Problem.of(0, "undecodable", subject + e.reason(), null, e.next()), invocation.isJson(),
-                    invocation.session().err());
+            invocation.warn(Problem.of(0, "undecodable", subject + e.reason(), null, e.next()));
         }
     }
 

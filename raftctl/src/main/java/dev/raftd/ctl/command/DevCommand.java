@@ -1,21 +1,22 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.ctl.command.CommandTree.Configured;
 import dev.raftd.ctl.command.DevCluster.DevClusterPlan;
 import dev.raftd.ctl.command.Session.SessionDefaults;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.Style;
+import dev.raftd.ctl.shell.CommandRunner;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine;
 
 @Command(name = "dev", description = {"Starts a cluster of raftd processes on free local ports and opens a shell connected to it.",
         "In that shell, 'kill', 'pause', 'partition', 'delay', 'slow-disk' and 'hold-apply' break the cluster, and 'heal' repairs it.",
@@ -25,6 +26,7 @@ final class DevCommand implements Callable<Integer>, Configured {
     private static final int MEMBERS_MAX = 9;
 
     private final Invocation invocation;
+    private final Function<Session, CommandRunner> runners;
 
     @Option(names = "--members", paramLabel = "N", description = "Number of members, 1 to 9 (default: 3).")
     private @Nullable Integer members;
@@ -45,8 +47,10 @@ final class DevCommand implements Callable<Integer>, Configured {
     @Parameters(arity = "0..*", paramLabel = "COMMAND", description = "A raftctl command with its options, after '--'.")
     private List<String> command = List.of();
 
-    DevCommand(Invocation invocation) {
+    /// @param runners creates the command tree for a session
+    DevCommand(Invocation invocation, Function<Session, CommandRunner> runners) {
         this.invocation = invocation;
+        this.runners = runners;
     }
 
     /// All options after the command's name belong to that command.
@@ -73,7 +77,7 @@ final class DevCommand implements Callable<Integer>, Configured {
 
             try (Session commandSession = session.with(settings)) {
                 commandSession.control(cluster.faults());
-                return new CommandTree(commandSession).execute(command);
+                return runners.apply(commandSession).execute(command, null);
             }
         }
     }

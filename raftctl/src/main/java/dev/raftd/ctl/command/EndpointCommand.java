@@ -18,7 +18,6 @@ import dev.raftd.ctl.client.MemberClient;
 import dev.raftd.ctl.client.ParallelRequests.MemberAnswer;
 import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.ctl.client.RequestException;
-import dev.raftd.ctl.command.CommandTree.Configured;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.view.EtcdctlJson;
 import java.util.List;

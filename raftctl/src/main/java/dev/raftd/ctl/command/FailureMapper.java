@@ -4,8 +4,8 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Problem;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.dev.DevFaults;
-import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
+import dev.raftd.ctl.output.ProblemOutput;
 import dev.raftd.ctl.shell.SecretWords;
 import dev.raftd.ctl.shell.ShellState;
 import dev.raftd.text.InvalidTextException;
@@ -99,7 +99,7 @@ final class FailureMapper {
             case ParameterException e -> usage(e);
             case UncheckedIOException e when e.getCause() instanceof InvalidTextException text -> execution(CommandException.of(text));
             case UncheckedIOException e when e.getCause() != null && "standard input".equals(e.getMessage()) ->
-                execution(FileDownload.ioError("cannot read standard input", e.getCause()));
+                execution(CommandException.io("cannot read standard input", e.getCause()));
             default -> reportBug(failure);
         };
     }
@@ -135,7 +135,7 @@ final class FailureMapper {
         Problem problem = new Problem(original.kind(), original.status(), original.code(), SecretWords.hide(words, original.detail()),
                 original.outcome(), (exitCode == ExitCode.UNREACHABLE ? shellAdvice(original) : GrantAdvice.next(original)) + suffix,
                 original.requestId(), null);
-        print(problem, invocation.isJson(), invocation.namedErr());
+        ProblemOutput.print(problem, invocation.isJson(), invocation.namedErr());
         return exitCode;
     }
 
@@ -152,13 +152,5 @@ final class FailureMapper {
         return chosen == null
                 ? next
                 : next + "; the shell is connected to member " + chosen.label() + ", and 'connect' without an id undoes that";
-    }
-
-    static void print(Problem problem, boolean isJson, LineOutput err) {
-        if (isJson) {
-            err.json(problem);
-        } else {
-            err.message(Printable.line("raftctl: " + problem.code() + ": " + problem.detail() + "; " + problem.next()));
-        }
     }
 }

@@ -28,24 +28,11 @@ abstract class FaultCommand implements Callable<Integer> {
 
     final Invocation invocation;
 
-    /// @param sentence what the command has done
-    /// @param causes   the members have noticed the fault when their evidence shows one of these; empty if there is nothing to notice
-    /// @param measuring how long the members need at least to measure the fault
-    record Effect(String sentence, Set<CauseCode> causes, Duration measuring) {
-        Effect(String sentence, Set<CauseCode> causes) {
-            this(sentence, causes, Duration.ZERO);
-        }
-
-        Effect measuredIn(Duration time) {
-            return new Effect(sentence, causes, time);
-        }
-    }
-
     FaultCommand(Invocation invocation) {
         this.invocation = invocation;
     }
 
-    abstract Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException;
+    abstract FaultEffect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException;
 
     @Override
     public Integer call() throws CommandException, RequestException {
@@ -57,9 +44,9 @@ abstract class FaultCommand implements Callable<Integer> {
                     "run 'raftctl dev', and type or pipe the command there, without -e");
         }
         try {
-            Effect effect = run(faults);
+            FaultEffect effect = run(faults);
             FaultWait wait = new FaultWait(invocation, faults);
-            invocation.show(Map.of("faults", faults.active()), (_, out) -> out.message(effect.sentence));
+            invocation.show(Map.of("faults", faults.active()), (_, out) -> out.message(effect.sentence()));
             return wait.await(effect) ? ExitCode.OK : ExitCode.INTERRUPTED;
         } catch (IOException e) {
             throw new CommandException(ExitCode.IO_ERROR, "io", String.valueOf(e.getMessage()),
@@ -116,8 +103,8 @@ abstract class FaultCommand implements Callable<Integer> {
             return member;
         }
 
-        static Effect effect(DevMember member, String predicate, Set<CauseCode> causes) {
-            return new Effect(MemberIds.member(member.id()) + " " + predicate, causes);
+        static FaultEffect effect(DevMember member, String predicate, Set<CauseCode> causes) {
+            return new FaultEffect(MemberIds.member(member.id()) + " " + predicate, causes);
         }
     }
 
@@ -128,7 +115,7 @@ abstract class FaultCommand implements Callable<Integer> {
         }
 
         @Override
-        Effect run(DevFaults faults) throws CommandException, RequestException, InterruptedException {
+        FaultEffect run(DevFaults faults) throws CommandException, RequestException, InterruptedException {
             DevMember member = member(faults);
             member.kill();
             return effect(member, "is killed; 'start " + member.id() + "' starts it on the same data",
@@ -143,7 +130,7 @@ abstract class FaultCommand implements Callable<Integer> {
         }
 
         @Override
-        Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
+        FaultEffect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
             DevMember member = member(faults);
             String state = member.isPaused()
                     ? "is not killed, only paused; 'resume " + member.id() + "' continues it"
@@ -160,7 +147,7 @@ abstract class FaultCommand implements Callable<Integer> {
         }
 
         @Override
-        Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
+        FaultEffect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
             DevMember member = member(faults);
             member.kill();
             member.start();
@@ -175,7 +162,7 @@ abstract class FaultCommand implements Callable<Integer> {
         }
 
         @Override
-        Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
+        FaultEffect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
             DevMember member = runningMember(faults);
             member.pause(true);
             return effect(member, "is paused (process " + member.process().pid() + "); 'resume " + member.id() + "' continues it",
@@ -190,7 +177,7 @@ abstract class FaultCommand implements Callable<Integer> {
         }
 
         @Override
-        Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
+        FaultEffect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
             DevMember member = runningMember(faults);
             String state = member.isPaused() ? "runs again" : "is not paused";
             member.pause(false);
@@ -212,7 +199,7 @@ abstract class FaultCommand implements Callable<Integer> {
         }
 
         @Override
-        Effect run(DevFaults faults) throws CommandException, RequestException {
+        FaultEffect run(DevFaults faults) throws CommandException, RequestException {
             DevMember member = member(faults);
             requireAtMost(MAX, delay, "members give up such a link, as in a partition");
             requireLinks(faults);
@@ -238,7 +225,7 @@ abstract class FaultCommand implements Callable<Integer> {
         }
 
         @Override
-        Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
+        FaultEffect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
             DevMember member = runningMember(faults);
             requireAtMost(MAX, delay, "a member exits if its disk stalls for much longer");
             member.inject(DevProtocol.SLOW_DISK, delay.toMillis());
@@ -256,7 +243,7 @@ abstract class FaultCommand implements Callable<Integer> {
         }
 
         @Override
-        Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
+        FaultEffect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
             DevMember member = runningMember(faults);
             member.inject(DevProtocol.HOLD_APPLY, 1);
             return effect(member, "applies nothing until 'heal'; the next write shows it", Set.of());
@@ -274,7 +261,7 @@ abstract class FaultCommand implements Callable<Integer> {
         }
 
         @Override
-        Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
+        FaultEffect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
             if (argument != null) {
                 return healOne(find(argument, faults), faults);
             }
@@ -283,10 +270,10 @@ abstract class FaultCommand implements Callable<Integer> {
             for (DevMember member : faults.members()) {
                 member.heal();
             }
-            return new Effect(active.isEmpty() ? "no fault is active" : "ended: " + String.join("; ", active), Set.of());
+            return new FaultEffect(active.isEmpty() ? "no fault is active" : "ended: " + String.join("; ", active), Set.of());
         }
 
-        private static Effect healOne(DevMember member, DevFaults faults) throws IOException, InterruptedException {
+        private static FaultEffect healOne(DevMember member, DevFaults faults) throws IOException, InterruptedException {
             List<String> ended = new ArrayList<>(faults.active());
             faults.links().partition(List.of());
             faults.links().delay(member.id(), Duration.ZERO);
@@ -295,7 +282,7 @@ abstract class FaultCommand implements Callable<Integer> {
             }
             member.heal();
             ended.removeAll(faults.active());
-            return new Effect(ended.isEmpty() ? MemberIds.member(member.id()) + " has no fault" : "ended: " + String.join("; ", ended),
+            return new FaultEffect(ended.isEmpty() ? MemberIds.member(member.id()) + " has no fault" : "ended: " + String.join("; ", ended),
                     Set.of());
         }
     }

@@ -49,7 +49,7 @@ final class FaultWait {
     }
 
     /// Returns false after Ctrl-C.
-    boolean await(FaultCommand.Effect effect) throws CommandException, IOException {
+    boolean await(FaultEffect effect) throws CommandException, IOException {
         try (Pauses pauses = new Pauses(invocation.session()); ProgressLine progress = new ProgressLine(invocation)) {
             long startEndNanos = System.nanoTime() + START_TIMEOUT.toNanos();
             while (!haveStarted(startEndNanos)) {

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -107,7 +106,7 @@ final class FileDownload {
             temporary.toFile().deleteOnExit();
             return PrivateFiles.createFile(temporary);
         } catch (IOException e) {
-            throw ioError("cannot write into " + directory, e);
+            throw CommandException.io("cannot write into " + directory, e);
         }
     }
 
@@ -157,7 +156,7 @@ final class FileDownload {
             }
             return e;
         } catch (IOException e) {
-            throw ioError("cannot write " + file, e);
+            throw CommandException.io("cannot write " + file, e);
         } finally {
             progress.close();
         }
@@ -170,7 +169,7 @@ final class FileDownload {
                 sync.sync(channel);
             }
         } catch (IOException e) {
-            throw ioError("cannot write " + file, e);
+            throw CommandException.io("cannot write " + file, e);
         }
     }
 
@@ -178,13 +177,7 @@ final class FileDownload {
         try {
             Files.deleteIfExists(temporary);
         } catch (IOException e) {
-            throw ioError("cannot remove " + temporary, e);
+            throw CommandException.io("cannot remove " + temporary, e);
         }
-    }
-
-    static CommandException ioError(String what, IOException e) {
-        String reason = e instanceof NoSuchFileException ? "no such file" : String.valueOf(e.getMessage());
-        return new CommandException(ExitCode.IO_ERROR, "io", what + ": " + reason,
-                "check the path and the disk, or the program that reads the pipe");
     }
 }

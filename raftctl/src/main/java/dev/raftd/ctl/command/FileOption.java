@@ -8,7 +8,7 @@ import java.util.Set;
 
 /// Accepts `-o FILE` for the output file of `record save` and `bundle`, as other programs do. Otherwise, `-o` selects the output format.
 final class FileOption {
-    /// The options of [RootCommand] that take a value. They can precede the command.
+    /// The [GlobalOptions] that take a value. They can precede the command.
     private static final Set<String> OPTIONS_WITH_VALUE = Set.of("-e", "--endpoints", "-o", "--output", "--timeout", "-w",
             "--write-out", "--command-timeout", "--dial-timeout", "--keepalive-time", "--keepalive-timeout", "--cacert", "--cert", "--key",
             "--user", "--password");

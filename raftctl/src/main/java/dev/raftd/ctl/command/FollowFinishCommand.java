@@ -33,7 +33,7 @@ final class FollowFinishCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        CopyReport copy = FollowSourceCommand.survey(invocation.cluster());
+        CopyReport copy = CopySurvey.collect(invocation.cluster());
         Long earlier = CopyChanges.promotedRevision(copy);
         long revision = earlier != null ? earlier : finish(copy);
         return invocation.show(new FinishedSwitch(FollowStatus.PROMOTED, earlier == null, revision), FollowFinishCommand::print);

@@ -29,7 +29,7 @@ final class FollowForwardCommand implements Callable<Integer> {
         String wanted = off ? FollowStatus.STANDBY : FollowStatus.FORWARDING;
         FollowClient client = new FollowClient(invocation.cluster());
         // the status may be stale, so it only chooses the wording
-        boolean changes = !FollowSourceCommand.survey(invocation.cluster()).state().equals(wanted);
+        boolean changes = !CopySurvey.collect(invocation.cluster()).state().equals(wanted);
         long revision = new CopyChanges(invocation).send(() -> client.forward(!off),
                 copy -> copy.state().equals(wanted) && copy.lag() != null ? copy.revision() : null, "the state is " + wanted);
         return invocation.show(new ForwardingState(wanted, changes, revision), this::print);

@@ -46,7 +46,7 @@ final class FollowPromoteCommand implements Callable<Integer> {
         }
         FollowClient client = new FollowClient(invocation.cluster());
         long copied = client.checkPromotion(bumpRevision, force);
-        CopyReport copy = FollowSourceCommand.survey(invocation.cluster());
+        CopyReport copy = CopySurvey.collect(invocation.cluster());
         SourceStatus source = CopyChanges.source(copy);
         CopyChanges changes = new CopyChanges(invocation);
         boolean isStopped = copy.state().equals(FollowStatus.STOPPED);

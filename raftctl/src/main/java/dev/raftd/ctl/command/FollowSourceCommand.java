@@ -1,8 +1,5 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.ctl.client.Cluster;
-import dev.raftd.ctl.command.CommandTree.Configured;
-import dev.raftd.ctl.view.ClusterStatus;
 import dev.raftd.ctl.view.CopyReport;
 import dev.raftd.ctl.view.CopyView;
 import dev.raftd.why.CauseCode;
@@ -31,16 +28,6 @@ final class FollowSourceCommand implements Configured {
         self.addSubcommand("promote", new FollowPromoteCommand(invocation));
     }
 
-    /// Asks all members, because only the leader knows the lag, and each member knows only its own problem.
-    static CopyReport survey(Cluster cluster) throws CommandException {
-        ClusterStatus status = ClusterStatus.of(new ClusterSurvey(cluster, 0).collect());
-        if (status.members().isEmpty()) {
-            throw new CommandException(ExitCode.UNREACHABLE, "unreachable", "the members that answered are too busy to report their state",
-                    "run 'raftctl why' for the reason");
-        }
-        return CopyReport.of(status);
-    }
-
     @Command(name = "status", description = {"Shows the state of the copy, its source, its lag, and its last verification and switch.",
             "The warnings say what would break if the source's clients used the copy. Exits with status 1 if the copy has stopped, has no "
                     + "leader or lags by more than 10 seconds, if a member cannot use the source, or if the source is still "
@@ -55,7 +42,7 @@ final class FollowSourceCommand implements Configured {
 
         private CopyReport report() throws CommandException {
             try {
-                return survey(invocation.cluster());
+                return CopySurvey.collect(invocation.cluster());
             } catch (CommandException e) {
                 if (e.code().equals(CauseCode.IMPORTING.toString())) {
                     return CopyReport.importing(e.sentence());

@@ -56,7 +56,7 @@ final class FollowSwitchCommand implements Callable<Integer> {
         if (maxPause.toMillis() < 1 || maxPause.compareTo(PAUSE_MAX) > 0) {
             throw CommandException.usage("usage", "--max-pause must be between 1ms and 60s", "see 'raftctl follow switch --help'");
         }
-        CopyReport before = FollowSourceCommand.survey(invocation.cluster());
+        CopyReport before = CopySurvey.collect(invocation.cluster());
         if (before.lastSwitch() != null && before.lastSwitch().step().equals(SwitchStatus.DONE)) {
             return invocation.show(result(before, false, List.of()), FollowSwitchCommand::printDone);
         }

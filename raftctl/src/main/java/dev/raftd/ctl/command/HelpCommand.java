@@ -3,6 +3,7 @@ package dev.raftd.ctl.command;
 import dev.raftd.ctl.output.LineOutput;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -21,6 +22,7 @@ final class HelpCommand implements Callable<Integer> {
             """;
 
     private final Invocation invocation;
+    private final Consumer<LineOutput> groups;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -30,8 +32,10 @@ final class HelpCommand implements Callable<Integer> {
             + "'all' describes every command.")
     private List<String> names = List.of();
 
-    HelpCommand(Invocation invocation) {
+    /// @param groups prints the names of all commands by group
+    HelpCommand(Invocation invocation, Consumer<LineOutput> groups) {
         this.invocation = invocation;
+        this.groups = groups;
     }
 
     @Override
@@ -60,9 +64,9 @@ final class HelpCommand implements Callable<Integer> {
     }
 
     /// Fits 80 columns and 24 rows, together with the prompts before and after it.
-    private static void printOverview(LineOutput out) {
+    private void printOverview(LineOutput out) {
         out.line(FIRST_STEPS);
-        CommandGroup.printNames(out);
+        groups.accept(out);
         out.line("");
         out.line("Only the shell of 'raftctl dev' can break the cluster.");
         out.line("'help COMMAND' explains one command; 'help all' describes all, and the options.");

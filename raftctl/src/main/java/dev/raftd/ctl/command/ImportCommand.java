@@ -102,7 +102,7 @@ final class ImportCommand implements Callable<Integer> {
         } catch (InvalidTextException | MalformedExportException e) {
             throw malformed(String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            throw FileDownload.ioError("cannot read " + source, e);
+            throw CommandException.io("cannot read " + source, e);
         }
         reader.warnings().forEach(warning -> invocation.session().err().message("raftctl: warning: " + warning));
         invocation.show(new ImportSummary(written, unchanged, skipped, kept, grantedLeases.size(), revision),
@@ -126,8 +126,7 @@ final class ImportCommand implements Callable<Integer> {
                     reader.keysWithConsulFields() + " keys were written without Consul's flags or session, because keys have no such field",
                     "put flags that you need into the values, and delete the keys that stood for locks"));
         }
-        gaps.forEach(gap -> FailureMapper.print(Problem.of(0, gap.code(), gap.sentence(), null, gap.next()), invocation.isJson(),
-                invocation.session().err()));
+        gaps.forEach(gap -> invocation.warn(Problem.of(0, gap.code(), gap.sentence(), null, gap.next())));
         return gaps.isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
     }
 

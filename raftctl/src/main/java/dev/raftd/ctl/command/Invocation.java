@@ -1,6 +1,7 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.api.Member;
+import dev.raftd.api.Problem;
 import dev.raftd.ctl.client.ClientSecurity;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
@@ -13,6 +14,7 @@ import dev.raftd.ctl.command.Session.SessionDefaults;
 import dev.raftd.ctl.dev.DevFaults;
 import dev.raftd.ctl.output.Format;
 import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.output.ProblemOutput;
 import dev.raftd.ctl.output.StandardOutput;
 import dev.raftd.ctl.shell.ShellState;
 import dev.raftd.ctl.view.ValueText;
@@ -33,14 +35,14 @@ final class Invocation {
     private static final Duration NAMES_TIMEOUT = Duration.ofSeconds(2);
 
     private final Session session;
-    private final RootCommand root;
+    private final GlobalOptions options;
     private final @Nullable TextInput following;
     private @Nullable SessionDefaults settings;
 
-    Invocation(Session session, RootCommand root, @Nullable TextInput following) {
+    Invocation(Session session, GlobalOptions options, @Nullable TextInput following) {
         this.following = following;
         this.session = session;
-        this.root = root;
+        this.options = options;
     }
 
     Session session() {
@@ -58,7 +60,7 @@ final class Invocation {
     }
 
     Format format() {
-        Format given = root.format != null ? root.format : root.etcdctlFormat;
+        Format given = options.format != null ? options.format : options.etcdctlFormat;
         return given != null ? given : session.settings().format();
     }
 
@@ -76,7 +78,7 @@ final class Invocation {
     }
 
     private Duration timeout() {
-        return root.timeout != null ? root.timeout : session.settings().timeout();
+        return options.timeout != null ? options.timeout : session.settings().timeout();
     }
 
     /// The first call reads the TLS files, and may prompt for a password.
@@ -84,15 +86,15 @@ final class Invocation {
         if (settings == null) {
             ClientSecurity inherited = session.settings().security();
             ClientVariables variables = new ClientVariables(session.environment(),
-                    root.endpoints != null || !session.settings().endpoints().isEmpty());
-            TlsFiles tls = root.security.tls(variables, inherited);
+                    options.endpoints != null || !session.settings().endpoints().isEmpty());
+            TlsFiles tls = options.security.tls(variables, inherited);
             List<Endpoint> endpoints = endpoints(variables, !tls.options().isEmpty());
             if (endpoints.stream().anyMatch(Endpoint::isSecure)) {
                 check(tls);
             }
-            Login login = root.security.login(session, variables, inherited);
+            Login login = options.security.login(session, variables, inherited);
             // the same object lets a shell keep its connections
-            boolean isSame = inherited != null && inherited.tls() == tls && inherited.login() == login && root.endpoints == null;
+            boolean isSame = inherited != null && inherited.tls() == tls && inherited.login() == login && options.endpoints == null;
             settings = new SessionDefaults(endpoints, format(), timeout(), isSame ? inherited : new ClientSecurity(tls, login, endpoints));
         }
         return settings;
@@ -102,7 +104,7 @@ final class Invocation {
     SessionDefaults settings(ClientSecurity own) throws CommandException {
         ClientVariables none = new ClientVariables(Map.of(), true);
         return new SessionDefaults(own.endpoints(), format(), timeout(),
-                new ClientSecurity(root.security.tls(none, own), root.security.login(session, none, own), own.endpoints()));
+                new ClientSecurity(options.security.tls(none, own), options.security.login(session, none, own), own.endpoints()));
     }
 
     private static void check(TlsFiles tls) throws CommandException {
@@ -129,11 +131,11 @@ final class Invocation {
     /// Null unless this line is for the cluster of `raftctl dev`.
     @Nullable
     DevFaults faults() {
-        return root.endpoints == null ? session.faults() : null;
+        return options.endpoints == null ? session.faults() : null;
     }
 
     private Optional<Endpoint> chosenEndpoint() {
-        return Optional.ofNullable(root.endpoints == null ? session.connection() : null).map(ShellState.Connection::endpoint);
+        return Optional.ofNullable(options.endpoints == null ? session.connection() : null).map(ShellState.Connection::endpoint);
     }
 
     /// On a terminal, an output that shows members by their names.
@@ -179,6 +181,11 @@ final class Invocation {
         return ExitCode.OK;
     }
 
+    /// Reports a problem that does not end the command.
+    void warn(Problem problem) {
+        ProblemOutput.print(problem, isJson(), session.err());
+    }
+
     /// Prints a record in the selected output format.
     ///
     /// @return [ExitCode#OK]
@@ -202,8 +209,8 @@ final class Invocation {
 
     /// @param secure whether an endpoint without a scheme uses TLS
     private List<Endpoint> endpoints(ClientVariables variables, boolean secure) throws CommandException {
-        if (root.endpoints != null) {
-            return Endpoint.list(root.endpoints.text(), secure);
+        if (options.endpoints != null) {
+            return Endpoint.list(options.endpoints.text(), secure);
         }
         return session.settings().endpoints().isEmpty() ? variables.endpoints(secure) : session.settings().endpoints();
     }

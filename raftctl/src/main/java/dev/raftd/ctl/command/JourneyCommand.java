@@ -7,9 +7,7 @@ import dev.raftd.api.OverwrittenResponse.OverwrittenRange;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.InspectClient;
 import dev.raftd.ctl.client.RequestException;
-import dev.raftd.ctl.output.Glyphs;
 import dev.raftd.ctl.view.JourneyDiagram;
-import dev.raftd.ctl.view.JourneyView;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +56,7 @@ final class JourneyCommand implements Callable<Integer> {
         if (mermaid) {
             JourneyDiagram.print(journey, invocation.out());
         } else {
-            show(invocation, journey);
+            JourneySurvey.show(invocation, journey);
         }
         return ExitCode.OK;
     }
@@ -76,14 +74,5 @@ final class JourneyCommand implements Callable<Integer> {
         }
         return journey.withNotes(OverwrittenSurvey.collect(cluster, index).stream().filter(range -> range.term() != journey.term())
                 .map(OverwrittenRange::sentence).toList());
-    }
-
-    static void show(Invocation invocation, Journey journey) throws CommandException {
-        Session session = invocation.session();
-        if (invocation.isJson()) {
-            session.out().json(journey);
-        } else {
-            JourneyView.print(journey, Glyphs.of(session.environment()), invocation.named(session.diagramOut()));
-        }
     }
 }

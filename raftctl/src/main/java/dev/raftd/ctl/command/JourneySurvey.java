@@ -6,6 +6,8 @@ import dev.raftd.api.WriteResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.InspectClient;
 import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.output.Glyphs;
+import dev.raftd.ctl.view.JourneyView;
 import java.util.concurrent.locks.LockSupport;
 
 /// Fetches the journey (per-stage timestamps) of an entry that was just applied. Waits up to one second for all members to apply it.
@@ -31,6 +33,15 @@ final class JourneySurvey {
                     + written.index() + " has term " + journey.term() + " instead of " + written.term(), "see 'raftctl log'");
         }
         return journey;
+    }
+
+    static void show(Invocation invocation, Journey journey) throws CommandException {
+        Session session = invocation.session();
+        if (invocation.isJson()) {
+            session.out().json(journey);
+        } else {
+            JourneyView.print(journey, Glyphs.of(session.environment()), invocation.named(session.diagramOut()));
+        }
     }
 
     /// Whether all members that answered have applied the entry, and the leader has received their acknowledgements.

@@ -1,6 +1,5 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.ctl.command.CommandTree.Configured;
 import dev.raftd.ctl.lab.DiagramStyle;
 import dev.raftd.ctl.lab.LabLanguage;
 import dev.raftd.ctl.output.LineOutput;
@@ -74,7 +73,7 @@ final class LabCommand implements Callable<Integer>, Configured {
         } catch (InvalidTextException e) {
             throw CommandException.of(e);
         } catch (IOException e) {
-            throw FileDownload.ioError("cannot read " + file, e);
+            throw CommandException.io("cannot read " + file, e);
         } catch (DataFileException | TestFailureException e) {
             throw CommandException.usage("no_scenario", String.valueOf(e.getMessage()),
                     "use a file of etcd-io/raft's interaction tests, or one saved by 'lab'");

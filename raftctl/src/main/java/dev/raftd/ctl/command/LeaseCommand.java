@@ -2,11 +2,9 @@ package dev.raftd.ctl.command;
 
 import dev.raftd.api.LeaseResponse;
 import dev.raftd.ctl.client.Cluster;
-import dev.raftd.ctl.client.KvOperation;
 import dev.raftd.ctl.client.LeaseClient;
 import dev.raftd.ctl.client.LeaseKeepAlive;
 import dev.raftd.ctl.client.RequestException;
-import dev.raftd.ctl.command.CommandTree.Configured;
 import dev.raftd.ctl.shell.Interrupts.Registration;
 import dev.raftd.ctl.view.EtcdctlJson;
 import dev.raftd.ctl.view.LeaseView;
@@ -41,14 +39,6 @@ final class LeaseCommand implements Callable<Integer>, Configured {
             return invocation.showJson(EtcdctlJson.leases(invocation.gateway().leases()));
         }
         return invocation.show(new LeaseClient(invocation.cluster()).list(), LeaseView::all);
-    }
-
-    static long leaseId(String text) throws CommandException {
-        try {
-            return KvOperation.leaseId(text);
-        } catch (IllegalArgumentException e) {
-            throw CommandException.usage("usage", String.valueOf(e.getMessage()), "'raftctl lease list' shows the ids");
-        }
     }
 
     @Command(name = "list", description = "Lists leases.")
@@ -99,7 +89,7 @@ final class LeaseCommand implements Callable<Integer>, Configured {
         @Override
         public Integer call() throws CommandException, RequestException {
             if (invocation.isEtcdctlJson()) {
-                return invocation.showJson(EtcdctlJson.lease(invocation.gateway().lease(leaseId(id), keys)));
+                return invocation.showJson(EtcdctlJson.lease(invocation.gateway().lease(LeaseArgument.id(id), keys)));
             }
             return invocation.show(new LeaseClient(invocation.cluster()).get(id), LeaseView::one);
         }

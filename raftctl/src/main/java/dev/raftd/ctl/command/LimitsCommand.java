@@ -5,7 +5,6 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.Limit;
 import dev.raftd.ctl.client.LimitClient;
 import dev.raftd.ctl.client.RequestException;
-import dev.raftd.ctl.command.CommandTree.Configured;
 import dev.raftd.ctl.view.LimitView;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

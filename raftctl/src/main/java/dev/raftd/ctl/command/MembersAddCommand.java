@@ -5,18 +5,16 @@ import dev.raftd.ctl.client.MembershipChange;
 import dev.raftd.ctl.client.RequestException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.TypeConversionException;
 
 @Command(name = "add", description = {"Adds a member, then lists the members.",
         "Afterwards, start the new member's raftd with --join. The member automatically becomes a voter when it has caught up."})
 final class MembersAddCommand implements Callable<Integer> {
     private final Invocation invocation;
 
-    @Parameters(index = "0", paramLabel = "ID=PEERURL", converter = NewMemberConverter.class, //
+    @Parameters(index = "0", paramLabel = "ID=PEERURL", converter = NewMember.Converter.class, //
             description = "Id of the new member, which must never have been used before, and its peer URL.")
     private NewMember member = new NewMember(0, "");
 
@@ -25,19 +23,6 @@ final class MembersAddCommand implements Callable<Integer> {
 
     @Mixin
     private MembershipChangeOptions options = new MembershipChangeOptions();
-
-    record NewMember(long id, String peerUrl) {}
-
-    static final class NewMemberConverter implements ITypeConverter<NewMember> {
-        @Override
-        public NewMember convert(String text) {
-            int equals = text.indexOf('=');
-            if (equals < 0) {
-                throw new TypeConversionException("'" + text + "' is not of the form ID=PEERURL, such as 4=http://127.0.0.1:2680");
-            }
-            return new NewMember(new MemberIdConverter().convert(text.substring(0, equals)), text.substring(equals + 1));
-        }
-    }
 
     MembersAddCommand(Invocation invocation) {
         this.invocation = invocation;

@@ -2,7 +2,6 @@ package dev.raftd.ctl.command;
 
 import dev.raftd.api.MembersResponse;
 import dev.raftd.ctl.client.RequestException;
-import dev.raftd.ctl.command.CommandTree.Configured;
 import dev.raftd.ctl.view.EtcdctlJson;
 import dev.raftd.ctl.view.MembersView;
 import java.util.concurrent.Callable;

@@ -3,8 +3,6 @@ package dev.raftd.ctl.command;
 import dev.raftd.api.MemberReplaceRequest;
 import dev.raftd.ctl.client.MembershipChange;
 import dev.raftd.ctl.client.RequestException;
-import dev.raftd.ctl.command.MembersAddCommand.NewMember;
-import dev.raftd.ctl.command.MembersAddCommand.NewMemberConverter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,7 +18,7 @@ final class MembersReplaceCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "OLD", converter = MemberArgument.Converter.class, description = "Id or name of the member to replace.")
     private MemberArgument old = MemberArgument.LEADER;
 
-    @Parameters(index = "1", paramLabel = "NEW=PEERURL", converter = NewMemberConverter.class, //
+    @Parameters(index = "1", paramLabel = "NEW=PEERURL", converter = NewMember.Converter.class, //
             description = "Id of the new member, which must never have been used before, and its peer URL.")
     private NewMember member = new NewMember(0, "");
 

@@ -6,7 +6,6 @@ import dev.raftd.api.MembersResponse;
 import dev.raftd.ctl.client.MemberClient;
 import dev.raftd.ctl.client.MembershipChange;
 import dev.raftd.ctl.client.RequestException;
-import dev.raftd.ctl.command.MembersAddCommand.NewMember;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.view.ChangeView;

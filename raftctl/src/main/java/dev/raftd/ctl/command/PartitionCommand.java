@@ -36,7 +36,7 @@ final class PartitionCommand extends FaultCommand {
     }
 
     @Override
-    Effect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
+    FaultEffect run(DevFaults faults) throws CommandException, RequestException, IOException, InterruptedException {
         requireLinks(faults);
         List<SortedSet<Long>> groups = groups(faults);
         long cutOff = leaderInMinority(groups);
@@ -50,7 +50,7 @@ final class PartitionCommand extends FaultCommand {
                     + "' and 'propose' there;" + (invocation.out().isScreen() ? " " : "\n")
                     + "its clock stands still until its next write, for at most a minute";
         }
-        return new Effect(sentence, Set.of(CauseCode.PARTITION));
+        return new FaultEffect(sentence, Set.of(CauseCode.PARTITION));
     }
 
     private List<SortedSet<Long>> groups(DevFaults faults) throws CommandException, RequestException {

@@ -71,7 +71,7 @@ final class PutCommand implements Callable<Integer> {
         Bytes bytes = value();
         if (needsGateway || (invocation.isEtcdctlJson() && !needsOwnApi)) {
             return GatewayOperation.run(invocation,
-                    new PutKey(key, bytes, lease == null ? 0 : LeaseCommand.leaseId(lease), previous, ignoreValue, ignoreLease));
+                    new PutKey(key, bytes, lease == null ? 0 : LeaseArgument.id(lease), previous, ignoreValue, ignoreLease));
         }
         Cluster cluster = invocation.cluster();
         WriteResponse written = put(cluster, bytes);
@@ -132,7 +132,7 @@ final class PutCommand implements Callable<Integer> {
 
     private int showJourney(Cluster cluster, WriteResponse written) {
         try {
-            JourneyCommand.show(invocation, new JourneySurvey(cluster).fetch(written));
+            JourneySurvey.show(invocation, new JourneySurvey(cluster).fetch(written));
             return ExitCode.OK;
         } catch (RequestException e) {
             return warn("journey_not_shown", "its journey cannot be shown: " + e.problem().detail(),

@@ -75,7 +75,7 @@ final class ReadyCommand implements Callable<Integer> {
 
     private void reportMissing(String sentence, String next) {
         status = ExitCode.INCOMPLETE;
-        FailureMapper.print(Problem.of(0, "incomplete", sentence, null, next), invocation.isJson(), invocation.session().err());
+        invocation.warn(Problem.of(0, "incomplete", sentence, null, next));
     }
 
     private boolean isShown(ReadyTrace trace) {

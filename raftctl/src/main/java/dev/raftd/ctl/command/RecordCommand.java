@@ -1,6 +1,5 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.ctl.command.CommandTree.Configured;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 

@@ -57,7 +57,7 @@ final class RecordSaveCommand implements Callable<Integer> {
         } catch (RecordingException e) {
             throw RecordingFiles.damaged("the recording", e);
         } catch (IOException e) {
-            throw FileDownload.ioError("cannot write the recording", e);
+            throw CommandException.io("cannot write the recording", e);
         }
     }
 }

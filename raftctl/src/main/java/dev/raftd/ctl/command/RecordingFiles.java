@@ -31,7 +31,7 @@ final class RecordingFiles {
         } catch (RecordingException e) {
             throw damaged(name.toString(), e);
         } catch (IOException e) {
-            throw FileDownload.ioError("cannot read " + name, e);
+            throw CommandException.io("cannot read " + name, e);
         }
     }
 
@@ -60,7 +60,7 @@ final class RecordingFiles {
         for (Recording recording : recordings) {
             Problem problem = missingEvents(recording);
             if (problem != null) {
-                FailureMapper.print(problem, invocation.isJson(), invocation.session().err());
+                invocation.warn(problem);
             }
         }
         return recordings.stream().allMatch(Recording::isComplete) ? ExitCode.OK : ExitCode.INCOMPLETE;

@@ -194,7 +194,7 @@ final class RevertCommand implements Callable<Integer> {
                 return run(plan, kept, revision, "plan", progress);
             }
         } catch (IOException e) {
-            throw FileDownload.ioError("cannot use a temporary file in " + System.getProperty("java.io.tmpdir"), e);
+            throw CommandException.io("cannot use a temporary file in " + System.getProperty("java.io.tmpdir"), e);
         }
     }
 
@@ -241,8 +241,8 @@ final class RevertCommand implements Callable<Integer> {
         if (dryRun || plan.size() == plan.writes()) {
             return ExitCode.OK;
         }
-        FailureMapper.print(Problem.of(0, "incomplete", "not all keys were reverted" + leftOut(plan), null,
-                "for a list of these keys, run: " + command().forPrompt(words(true))), invocation.isJson(), invocation.session().err());
+        invocation.warn(Problem.of(0, "incomplete", "not all keys were reverted" + leftOut(plan), null,
+                "for a list of these keys, run: " + command().forPrompt(words(true))));
         return ExitCode.INCOMPLETE;
     }
 

@@ -5,7 +5,6 @@ import dev.raftd.api.Bytes;
 import dev.raftd.ctl.client.AuthClient;
 import dev.raftd.ctl.client.KeySpan;
 import dev.raftd.ctl.client.RequestException;
-import dev.raftd.ctl.command.CommandTree.Configured;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.view.AuthView;
 import java.util.Iterator;

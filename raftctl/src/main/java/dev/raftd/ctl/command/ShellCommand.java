@@ -3,10 +3,12 @@ package dev.raftd.ctl.command;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.command.Session.SessionDefaults;
 import dev.raftd.ctl.output.Style;
+import dev.raftd.ctl.shell.CommandRunner;
 import dev.raftd.ctl.shell.HistoryFile;
 import dev.raftd.ctl.shell.Shell;
 import java.io.InputStream;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 
 @Command(name = "shell", description = {"Reads commands from the terminal, or one per line from standard input.",
@@ -21,9 +23,12 @@ import picocli.CommandLine.Command;
         "Quoting works as in a POSIX shell, without expansion. There is no redirection, and there are no pipes."})
 final class ShellCommand implements Callable<Integer> {
     private final Invocation invocation;
+    private final Function<Session, CommandRunner> runners;
 
-    ShellCommand(Invocation invocation) {
+    /// @param runners creates the command tree for a session
+    ShellCommand(Invocation invocation, Function<Session, CommandRunner> runners) {
         this.invocation = invocation;
+        this.runners = runners;
     }
 
     @Override
@@ -32,7 +37,7 @@ final class ShellCommand implements Callable<Integer> {
     }
 
     /// Runs a shell with these settings until its input ends.
-    private static int open(Session session, SessionDefaults settings) throws CommandException {
+    private int open(Session session, SessionDefaults settings) throws CommandException {
         InputStream in = session.in();
         if (in == null) {
             throw CommandException.usage("usage", "a shell cannot start another shell", "leave this one with 'exit'");
@@ -40,14 +45,14 @@ final class ShellCommand implements Callable<Integer> {
         return session.isTerminal() ? interactive(session, settings) : script(session, settings, in);
     }
 
-    private static int script(Session session, SessionDefaults settings, InputStream in) {
+    private int script(Session session, SessionDefaults settings, InputStream in) {
         try (Session shell = session.script(settings, in)) {
             shell.control(session.faults());
-            return new Shell(new CommandTree(shell), shell.err()).script(in);
+            return new Shell(runners.apply(shell), shell.err()).script(in);
         }
     }
 
-    private static int interactive(Session session, SessionDefaults settings) throws CommandException {
+    private int interactive(Session session, SessionDefaults settings) throws CommandException {
         return LineInput.onTerminal(session, (open, out, interrupts) -> {
             try (Session shell = session.shell(settings, open, out, interrupts)) {
                 shell.control(session.faults());
@@ -58,7 +63,7 @@ final class ShellCommand implements Callable<Integer> {
                     out.message(Style.FAINT, "faults: kill, pause, partition, delay, slow-disk, hold-apply; 'heal' ends them");
                     out.message(Style.FAINT, "the page shows the cluster in a browser: " + cluster.connected() + "/");
                 }
-                return new Shell(new CommandTree(shell), shell.err()).interactive(open.terminal(), cluster, interrupts,
+                return new Shell(runners.apply(shell), shell.err()).interactive(open.terminal(), cluster, interrupts,
                         HistoryFile.prepare(session.environment()));
             }
         });

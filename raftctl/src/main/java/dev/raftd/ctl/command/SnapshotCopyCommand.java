@@ -54,7 +54,7 @@ final class SnapshotCopyCommand implements Callable<Integer> {
             out.force(true);
             return sizeBytes;
         } catch (IOException e) {
-            throw FileDownload.ioError("cannot write " + to, e);
+            throw CommandException.io("cannot write " + to, e);
         }
     }
 
@@ -62,7 +62,7 @@ final class SnapshotCopyCommand implements Callable<Integer> {
         try (InputStream in = FileArgument.open(invocation.session(), from)) {
             return new SnapshotVerifier(in, from, out).verifyEitherFormat();
         } catch (IOException e) {
-            throw FileDownload.ioError("cannot copy " + from + " to " + to, e);
+            throw CommandException.io("cannot copy " + from + " to " + to, e);
         }
     }
 }

@@ -50,7 +50,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
             if (e.getCause() instanceof RequestException failure) {
                 throw failure;
             }
-            throw FileDownload.ioError("cannot write the snapshot", e);
+            throw CommandException.io("cannot write the snapshot", e);
         }
     }
 }

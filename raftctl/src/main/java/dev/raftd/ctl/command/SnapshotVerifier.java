@@ -47,7 +47,7 @@ final class SnapshotVerifier {
             return new SnapshotVerifier(in, name, OutputStream.nullOutputStream())
                     .verify(bytes -> progress.update(new ArchiveProgress("verifying", bytes, sizeBytes)));
         } catch (IOException e) {
-            throw FileDownload.ioError("cannot read " + name, e);
+            throw CommandException.io("cannot read " + name, e);
         }
     }
 

@@ -4,7 +4,6 @@ import dev.raftd.api.Evidence;
 import dev.raftd.ctl.client.Attempt;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.DiagnosisClient;
-import dev.raftd.ctl.command.MembersAddCommand.NewMember;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.why.JoinCommand;

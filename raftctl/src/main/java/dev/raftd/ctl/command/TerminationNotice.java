@@ -2,6 +2,7 @@ package dev.raftd.ctl.command;
 
 import dev.raftd.api.Problem;
 import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.output.ProblemOutput;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
@@ -21,7 +22,7 @@ final class TerminationNotice implements AutoCloseable {
             if (isTerminal) {
                 err.line("");
             }
-            FailureMapper.print(problem.get(), isJson, err);
+            ProblemOutput.print(problem.get(), isJson, err);
         });
         Runtime.getRuntime().addShutdownHook(hook);
     }

@@ -142,7 +142,7 @@ class SnapshotCommandTest {
         LineOutput nowhere = new LineOutput(new PrintStream(OutputStream.nullOutputStream()), false);
         try (Session session = new Session(InputStream.nullInputStream(), nowhere, nowhere, false,
                 Map.of("RAFTCTL_ENDPOINTS", member.url()))) {
-            Invocation invocation = new RootCommand(session, null).invocation();
+            Invocation invocation = new Invocation(session, new GlobalOptions(), null);
             new FileDownload(invocation, file, false,
                     channel -> synced.add(channel.size() == SNAPSHOT.length ? "file, named: " + Files.exists(file) : "directory"))
                     .save((cluster, part) -> new SnapshotClient(cluster).download(false, part),
