@@ -1,8 +1,8 @@
 package dev.raftd.ctl;
 
 import dev.raftd.api.Bytes;
-import dev.raftd.ctl.command.CallerLocale;
 import dev.raftd.ctl.output.Printable;
+import dev.raftd.ctl.session.CallerLocale;
 import dev.raftd.system.OperatingSystem;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -2,10 +2,10 @@ package dev.raftd.ctl;
 
 import dev.raftd.ctl.client.MemberConnections;
 import dev.raftd.ctl.command.CommandTree;
-import dev.raftd.ctl.command.Session;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.StandardOutput;
+import dev.raftd.ctl.session.Session;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

@@ -2,8 +2,8 @@ package dev.raftd.ctl.chart;
 
 import dev.raftd.api.FollowStatus;
 import dev.raftd.ctl.client.Cluster;
-import dev.raftd.ctl.client.InspectClient;
 import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.client.service.InspectClient;
 
 /// Keeps `--follow` away from members that would not start with it, or would ignore it.
 public record FollowGuard(Cluster cluster) {

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 public record ApiRequest<T>(String method, String target, byte @Nullable [] body, Class<T> answer, Safety safety,
         @Nullable IdempotencyHeader id) {
     /// The paths of etcd's JSON gateway start with this.
-    static final String GATEWAY_PATH = "/v3/";
+    public static final String GATEWAY_PATH = "/v3/";
     /// The paths of the Auth service start with this.
-    static final String AUTH_PATH = "/v1/auth/";
+    public static final String AUTH_PATH = "/v1/auth/";
 
     /// Whether the request may be sent more than once.
     public enum Safety {
@@ -47,7 +47,7 @@ public record ApiRequest<T>(String method, String target, byte @Nullable [] body
         return new ApiRequest<>(method, target, body, answer, Safety.WRITE, null);
     }
 
-    static <T> ApiRequest<T> read(String target, Class<T> answer) {
+    public static <T> ApiRequest<T> read(String target, Class<T> answer) {
         return new ApiRequest<>("GET", target, null, answer, Safety.READ, null);
     }
 }

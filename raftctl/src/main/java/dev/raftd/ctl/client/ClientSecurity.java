@@ -55,7 +55,7 @@ public record ClientSecurity(TlsFiles tls, @Nullable Login login, List<Endpoint>
     }
 
     /// Whether the client has a password or a certificate.
-    boolean hasIdentity() {
+    public boolean hasIdentity() {
         return login != null || tls.options().certificate() != null;
     }
 }

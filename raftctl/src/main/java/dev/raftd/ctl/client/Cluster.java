@@ -48,7 +48,7 @@ public final class Cluster {
     }
 
     /// The same client with another timeout.
-    Cluster within(Duration otherTimeout) {
+    public Cluster within(Duration otherTimeout) {
         return new Cluster(transport, failover, otherTimeout, hidesKeys, session);
     }
 
@@ -91,24 +91,24 @@ public final class Cluster {
         return failover.connected();
     }
 
-    boolean hidesKeys() {
+    public boolean hidesKeys() {
         return hidesKeys;
     }
 
-    byte[] json(Object body) {
+    public byte[] json(Object body) {
         return transport.json(body);
     }
 
-    <T> ApiRequest<T> unrepeatableWrite(String method, String target, @Nullable Object body, Class<T> answer) {
+    public <T> ApiRequest<T> unrepeatableWrite(String method, String target, @Nullable Object body, Class<T> answer) {
         return new ApiRequest<>(method, target, body == null ? null : transport.json(body), answer, Safety.WRITE, null);
     }
 
-    <T> T send(ApiRequest<T> request) throws RequestException {
+    public <T> T send(ApiRequest<T> request) throws RequestException {
         return failover.send(request, timeout);
     }
 
     /// Sends a write within a session. Opens a session before the first write, and a new one if the session has expired.
-    <T> T writeInSession(String method, String target, byte @Nullable [] body, Class<T> answer) throws RequestException {
+    public <T> T writeInSession(String method, String target, byte @Nullable [] body, Class<T> answer) throws RequestException {
         boolean isNewSession = session.id == 0;
         if (isNewSession) {
             session.id = send(new ApiRequest<>("POST", Paths.SESSIONS, null, SessionResponse.class, Safety.READ, null)).session();
@@ -131,40 +131,40 @@ public final class Cluster {
     }
 
     /// Calls a method that takes and returns protobuf's JSON format. A write is sent only once.
-    ObjectNode post(String path, ObjectNode request, boolean write) throws RequestException {
+    public ObjectNode post(String path, ObjectNode request, boolean write) throws RequestException {
         return send(new ApiRequest<>("POST", path, transport.json(request), ObjectNode.class, write ? Safety.WRITE : Safety.READ, null));
     }
 
     /// Sends a request to one endpoint, without failover. Returns a failure as a value.
-    <T> Attempt<T> attempt(Endpoint endpoint, ApiRequest<T> request) {
+    public <T> Attempt<T> attempt(Endpoint endpoint, ApiRequest<T> request) {
         return attempt(endpoint, request, timeout);
     }
 
-    <T> Attempt<T> attempt(Endpoint endpoint, ApiRequest<T> request, Duration timeLimit) {
+    public <T> Attempt<T> attempt(Endpoint endpoint, ApiRequest<T> request, Duration timeLimit) {
         return transport.attempt(endpoint, request, timeLimit);
     }
 
     /// Opens a response that has one JSON value per line.
-    <T> JsonLines<T> stream(String target, Class<T> line) throws RequestException {
+    public <T> JsonLines<T> stream(String target, Class<T> line) throws RequestException {
         return failover.open(endpoint -> transport.stream(endpoint, target, line, timeout), timeout);
     }
 
-    Download download(String target) throws RequestException {
+    public Download download(String target) throws RequestException {
         return download(target, null, _ -> timeout);
     }
 
     /// @param part        the part received so far, null for none
     /// @param idleTimeout how long each endpoint may send nothing
-    Download download(String target, Download.@Nullable DownloadedPart part, Function<Endpoint, Duration> idleTimeout)
+    public Download download(String target, Download.@Nullable DownloadedPart part, Function<Endpoint, Duration> idleTimeout)
             throws RequestException {
         return failover.open(endpoint -> transport.download(endpoint, target, part, idleTimeout.apply(endpoint)), timeout);
     }
 
-    Duration downloadIdleTimeout() {
+    public Duration downloadIdleTimeout() {
         return transport.downloadIdleTimeout();
     }
 
-    byte[] downloadBytes(String path) throws RequestException {
+    public byte[] downloadBytes(String path) throws RequestException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         byte[] buffer = new byte[8 << 10];
         try (Download download = download(path)) {

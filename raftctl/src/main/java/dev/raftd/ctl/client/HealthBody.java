@@ -1,4 +1,4 @@
 package dev.raftd.ctl.client;
 
 /// The body of `/health`, also with status 503.
-record HealthBody(String health, String reason) {}
+public record HealthBody(String health, String reason) {}

@@ -49,15 +49,15 @@ public final class RequestException extends Exception {
     }
 
     /// Whether the member or this client has refused a response because of its size.
-    boolean isTooLarge() {
+    public boolean isTooLarge() {
         return isTooLarge;
     }
 
-    static RequestException refused(Problem problem) {
+    public static RequestException refused(Problem problem) {
         return new RequestException(problem.mayBeApplied() ? RequestFailure.OUTCOME_UNKNOWN : RequestFailure.REFUSED, problem);
     }
 
-    static RequestException unreachable(String detail) {
+    public static RequestException unreachable(String detail) {
         return of(RequestFailure.UNREACHABLE, "unreachable", detail, null,
                 "check that the member is running, or use -e to choose other endpoints; "
                         + "if it is running but slow, 'raftctl why' may show the reason");
@@ -71,7 +71,7 @@ public final class RequestException extends Exception {
         return of(RequestFailure.OUTCOME_UNKNOWN, "outcome_unknown", detail, Outcome.UNKNOWN, next);
     }
 
-    static RequestException interrupted(boolean write) {
+    public static RequestException interrupted(boolean write) {
         return of(RequestFailure.INTERRUPTED, "interrupted", "the request was cancelled", write ? Outcome.UNKNOWN : null,
                 write ? "read before you write again" : "run the command again");
     }
@@ -95,7 +95,7 @@ public final class RequestException extends Exception {
                 : withDenial(new Problem.Denial(denial.user(), denial.unknownUser(), denial.needsRoot(), keys));
     }
 
-    RequestException withDenial(Problem.Denial denial) {
+    public RequestException withDenial(Problem.Denial denial) {
         return new RequestException(kind, problem.withDenial(denial));
     }
 

@@ -5,40 +5,40 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /// Builds the path and query of an HTTP request. Percent-encodes path segments and query parameters, which may contain any bytes.
-final class RequestTarget {
+public final class RequestTarget {
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
     private static final String UNRESERVED = "-._~";
 
     private final StringBuilder text;
     private boolean hasQuery;
 
-    RequestTarget(String path) {
+    public RequestTarget(String path) {
         this.text = new StringBuilder(path);
     }
 
-    RequestTarget segment(Bytes bytes) {
+    public RequestTarget segment(Bytes bytes) {
         text.append('/');
         encode(bytes.array());
         return this;
     }
 
-    RequestTarget segment(String segment) {
+    public RequestTarget segment(String segment) {
         return segment(Bytes.utf8(segment));
     }
 
-    RequestTarget parameter(String name, Bytes value) {
+    public RequestTarget parameter(String name, Bytes value) {
         text.append(hasQuery ? '&' : '?').append(name).append('=');
         hasQuery = true;
         encode(value.array());
         return this;
     }
 
-    RequestTarget parameter(String name, Object value) {
+    public RequestTarget parameter(String name, Object value) {
         return parameter(name, Bytes.of(value.toString().getBytes(StandardCharsets.US_ASCII)));
     }
 
     /// Adds `name=true` if the flag is set.
-    RequestTarget flag(String name, boolean isSet) {
+    public RequestTarget flag(String name, boolean isSet) {
         return isSet ? parameter(name, true) : this;
     }
 

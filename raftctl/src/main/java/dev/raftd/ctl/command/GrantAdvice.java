@@ -3,7 +3,7 @@ package dev.raftd.ctl.command;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Problem;
-import dev.raftd.ctl.client.KeySpan;
+import dev.raftd.ctl.client.service.KeySpan;
 import dev.raftd.ctl.shell.ShellWords;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,11 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.ctl.command.program.ShellCommand;
+import dev.raftd.ctl.command.program.VersionCommand;
+import dev.raftd.ctl.session.CommandException;
+import dev.raftd.ctl.session.GlobalOptions;
+import dev.raftd.ctl.session.Invocation;
+import dev.raftd.ctl.session.Session;
 import dev.raftd.text.TextInput;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.raftd.ctl.top;
 
-import dev.raftd.ctl.client.MemberNames;
+import dev.raftd.ctl.client.service.MemberNames;
 import dev.raftd.ctl.output.LineOutput;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

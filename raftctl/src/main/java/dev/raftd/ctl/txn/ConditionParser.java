@@ -2,7 +2,7 @@ package dev.raftd.ctl.txn;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.TxnRequest.TxnCondition;
-import dev.raftd.ctl.client.KvOperation;
+import dev.raftd.ctl.client.service.KvOperation;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.regex.Pattern;

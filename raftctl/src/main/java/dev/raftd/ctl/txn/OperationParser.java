@@ -1,13 +1,13 @@
 package dev.raftd.ctl.txn;
 
 import dev.raftd.api.Bytes;
-import dev.raftd.ctl.client.KeySpan;
-import dev.raftd.ctl.client.KvOperation.DeleteKeys;
-import dev.raftd.ctl.client.KvOperation.GetKeys;
-import dev.raftd.ctl.client.KvOperation.KeyDetail;
-import dev.raftd.ctl.client.KvOperation.KeyOrder;
-import dev.raftd.ctl.client.KvOperation.PutKey;
-import dev.raftd.ctl.client.KvOperation;
+import dev.raftd.ctl.client.service.KeySpan;
+import dev.raftd.ctl.client.service.KvOperation.DeleteKeys;
+import dev.raftd.ctl.client.service.KvOperation.GetKeys;
+import dev.raftd.ctl.client.service.KvOperation.KeyDetail;
+import dev.raftd.ctl.client.service.KvOperation.KeyOrder;
+import dev.raftd.ctl.client.service.KvOperation.PutKey;
+import dev.raftd.ctl.client.service.KvOperation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.raftd.ctl.view;
 
 import dev.raftd.api.Bytes;
-import dev.raftd.ctl.client.AuthClient.Permission;
-import dev.raftd.ctl.client.AuthClient.PermissionType;
-import dev.raftd.ctl.client.KeySpan;
+import dev.raftd.ctl.client.service.AuthClient.Permission;
+import dev.raftd.ctl.client.service.AuthClient.PermissionType;
+import dev.raftd.ctl.client.service.KeySpan;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import java.util.List;

@@ -9,6 +9,7 @@ import dev.raftd.api.Outcome;
 import dev.raftd.api.Paths;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.ctl.client.RequestException.RequestFailure;
+import dev.raftd.ctl.client.service.KeyClient;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

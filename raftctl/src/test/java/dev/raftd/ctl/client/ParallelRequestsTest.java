@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Paths;
 import dev.raftd.ctl.client.ParallelRequests.MemberAnswer;
+import dev.raftd.ctl.client.service.InspectClient;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.ctl.command.Ctl.Run;
 import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.session.Session;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package dev.raftd.ctl.command;
 
 import dev.raftd.ctl.output.Format;
 import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.session.Session;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -15,7 +16,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /// Runs raftctl in this process, by default without a terminal.
-final class Ctl {
+public final class Ctl {
     private final List<String> endpoints;
     private Supplier<InputStream> input = InputStream::nullInputStream;
     private Map<String, String> environment = Map.of();
@@ -24,59 +25,59 @@ final class Ctl {
     private boolean patient;
     private boolean realDeadlines;
 
-    record Run(int status, String out, String err) {}
+    public record Run(int status, String out, String err) {}
 
     private Ctl(List<String> endpoints) {
         this.endpoints = endpoints;
     }
 
-    static Ctl at(String... endpoints) {
+    public static Ctl at(String... endpoints) {
         return new Ctl(List.of(endpoints));
     }
 
-    static Ctl alone() {
+    public static Ctl alone() {
         return new Ctl(List.of());
     }
 
-    Ctl input(String text) {
+    public Ctl input(String text) {
         return input(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    Ctl input(byte[] bytes) {
+    public Ctl input(byte[] bytes) {
         input = () -> new ByteArrayInputStream(bytes);
         return this;
     }
 
-    Ctl input(InputStream stream) {
+    public Ctl input(InputStream stream) {
         input = () -> stream;
         return this;
     }
 
-    Ctl environment(Map<String, String> variables) {
+    public Ctl environment(Map<String, String> variables) {
         environment = variables;
         return this;
     }
 
     /// Treats the input as that of a terminal.
-    Ctl onTerminal() {
+    public Ctl onTerminal() {
         terminal = true;
         return this;
     }
 
     /// A terminal of 80 columns.
-    Ctl onScreen() {
+    public Ctl onScreen() {
         columns = 80;
         return onTerminal();
     }
 
     /// Uses a timeout that a real member meets even on a busy machine.
-    Ctl patient() {
+    public Ctl patient() {
         patient = true;
         return this;
     }
 
     /// For tests with a silent member. Otherwise, raftctl's deadlines are so long that a busy machine does not reach them.
-    Ctl realDeadlines() {
+    public Ctl realDeadlines() {
         realDeadlines = true;
         return this;
     }
@@ -89,14 +90,14 @@ final class Ctl {
                 .with(new Session.SessionDefaults(List.of(), Format.TABLE, Duration.ofMinutes(1), null));
     }
 
-    Run run(String... words) {
+    public Run run(String... words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Run run = runInto(out, words);
         return new Run(run.status(), out.toString(StandardCharsets.UTF_8), run.err());
     }
 
     /// For binary output, which the result does not contain.
-    Run runInto(OutputStream out, String... words) {
+    public Run runInto(OutputStream out, String... words) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         List<String> line = new ArrayList<>();
         if (!endpoints.isEmpty()) {

@@ -3,9 +3,9 @@ package dev.raftd.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.ctl.command.CommandTree;
-import dev.raftd.ctl.command.CompletionCommand.Completion;
-import dev.raftd.ctl.command.Session;
+import dev.raftd.ctl.command.program.CompletionCommand.Completion;
 import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.session.Session;
 import dev.raftd.server.start.command.Main;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.Modules;
 import dev.raftd.ctl.command.CommandTree;
-import dev.raftd.ctl.command.Session;
 import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.session.Session;
 import dev.raftd.server.start.command.Main;
 import java.io.IOException;
 import java.io.InputStream;

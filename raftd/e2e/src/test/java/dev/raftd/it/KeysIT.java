@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.raftd.ctl.command.CommandTree;
-import dev.raftd.ctl.command.Session;
 import dev.raftd.ctl.command.SlowClock;
 import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.session.Session;
 import dev.raftd.it.Dist.Result;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -3,8 +3,8 @@ package dev.raftd.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.ctl.command.CommandTree;
-import dev.raftd.ctl.command.Session;
 import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.session.Session;
 import dev.raftd.server.start.command.Main;
 import dev.raftd.why.CauseCode;
 import dev.raftd.why.CausePages;

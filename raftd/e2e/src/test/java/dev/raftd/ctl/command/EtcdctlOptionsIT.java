@@ -9,6 +9,7 @@ import dev.raftd.TestPorts;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyChange;
 import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.session.Session;
 import dev.raftd.it.BackgroundProcess;
 import dev.raftd.it.Dist;
 import dev.raftd.it.Member;

@@ -2,8 +2,8 @@ package dev.raftd.it.campaign;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.ctl.command.CommandTree;
-import dev.raftd.ctl.command.Session;
 import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.session.Session;
 import dev.raftd.it.Member;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,0 +1,52 @@
+package dev.raftd.ctl.client.service;
+
+import dev.raftd.api.DrainResponse;
+import dev.raftd.api.Paths;
+import dev.raftd.ctl.client.ApiRequest.Safety;
+import dev.raftd.ctl.client.ApiRequest;
+import dev.raftd.ctl.client.Attempt;
+import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.client.HealthBody;
+import dev.raftd.ctl.client.RequestException;
+import java.util.List;
+import java.util.Optional;
+
+/// Checks whether members serve requests, and drains them.
+public final class HealthClient {
+    private final Cluster cluster;
+
+    public HealthClient(Cluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /// Succeeds if the member can serve a linearizable read. Needs no permission.
+    public void checkHealth() throws RequestException {
+        cluster.send(ApiRequest.read(Paths.HEALTH, Void.class));
+    }
+
+    /// Why a member fails `/health`; empty if it passes.
+    public Optional<String> healthFault(Endpoint member) {
+        Attempt<HealthBody> attempt = cluster.attempt(member, ApiRequest.read(Paths.HEALTH, HealthBody.class));
+        if (attempt instanceof Attempt.Answered<HealthBody>(HealthBody body)) {
+            return body.health().equals("true") ? Optional.empty() : Optional.of(body.reason());
+        }
+        return Optional.of("no valid answer in time");
+    }
+
+    /// Lets one member send its clients elsewhere for a while.
+    public void drain(Endpoint member) throws RequestException {
+        cluster.with(List.of(member), cluster.timeout()).send(new ApiRequest<>("POST", Paths.DRAIN, new byte[0], Void.class, Safety.READ, null));
+    }
+
+    /// Succeeds if the member is a voter with a quorum. Needs no permission.
+    public Attempt<Void> checkServing(Endpoint member) {
+        return cluster.attempt(member, ApiRequest.read("/readyz?exclude=draining", Void.class));
+    }
+
+    /// Whether the member answers that it sends its clients elsewhere.
+    public boolean isDraining(Endpoint member) {
+        Attempt<DrainResponse> attempt = cluster.attempt(member, ApiRequest.read(Paths.DRAIN, DrainResponse.class));
+        return attempt instanceof Attempt.Answered<DrainResponse>(DrainResponse answer) && answer.draining();
+    }
+}

@@ -1,0 +1,48 @@
+package dev.raftd.ctl.client.service;
+
+import dev.raftd.api.LeaseRequest;
+import dev.raftd.api.LeaseResponse;
+import dev.raftd.api.LeasesResponse;
+import dev.raftd.api.Paths;
+import dev.raftd.api.RevisionResponse;
+import dev.raftd.ctl.client.ApiRequest.Safety;
+import dev.raftd.ctl.client.ApiRequest;
+import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.client.RequestTarget;
+
+/// Grants, renews and revokes leases.
+public final class LeaseClient {
+    private final Cluster cluster;
+
+    public LeaseClient(Cluster cluster) {
+        this.cluster = cluster;
+    }
+
+    public LeaseResponse grant(long ttlSeconds) throws RequestException {
+        return cluster.send(cluster.unrepeatableWrite("POST", Paths.LEASES, new LeaseRequest(ttlSeconds, null), LeaseResponse.class));
+    }
+
+    public LeasesResponse list() throws RequestException {
+        return cluster.send(ApiRequest.read(Paths.LEASES, LeasesResponse.class));
+    }
+
+    public LeaseResponse get(String id) throws RequestException {
+        return cluster.send(ApiRequest.read(new RequestTarget(Paths.LEASES).segment(id).toString(), LeaseResponse.class));
+    }
+
+    /// Renews a lease. Safe to repeat.
+    public LeaseResponse keepAlive(String id) throws RequestException {
+        String target = new RequestTarget(Paths.LEASES).segment(id).segment(Paths.KEEP_ALIVE).toString();
+        return cluster.send(new ApiRequest<>("POST", target, null, LeaseResponse.class, Safety.READ, null));
+    }
+
+    /// Grants a lease with a given id.
+    public LeaseResponse grant(long ttlSeconds, String id) throws RequestException {
+        return cluster.send(cluster.unrepeatableWrite("POST", Paths.LEASES, new LeaseRequest(ttlSeconds, id), LeaseResponse.class));
+    }
+
+    public RevisionResponse revoke(String id) throws RequestException {
+        return cluster.send(cluster.unrepeatableWrite("DELETE", new RequestTarget(Paths.LEASES).segment(id).toString(), null, RevisionResponse.class));
+    }
+}

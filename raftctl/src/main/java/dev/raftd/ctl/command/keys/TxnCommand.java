@@ -1,0 +1,112 @@
+package dev.raftd.ctl.command.keys;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.raftd.api.TxnRequest;
+import dev.raftd.api.TxnResponse;
+import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.client.service.KeyClient;
+import dev.raftd.ctl.client.service.KeyTransaction;
+import dev.raftd.ctl.kv.TxnPrompter;
+import dev.raftd.ctl.kv.TxnReader;
+import dev.raftd.ctl.session.CommandException;
+import dev.raftd.ctl.session.ExitCode;
+import dev.raftd.ctl.session.FileArgument;
+import dev.raftd.ctl.session.Invocation;
+import dev.raftd.ctl.session.Session;
+import dev.raftd.ctl.session.ValueSource;
+import dev.raftd.ctl.view.EtcdctlJson;
+import dev.raftd.ctl.view.KeyResultView.TransactionReport;
+import dev.raftd.ctl.view.KeyResultView;
+import dev.raftd.ctl.view.KeyValueView;
+import dev.raftd.text.InvalidTextException;
+import dev.raftd.text.TextInput;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "txn", description = {"Runs a transaction: one list of operations if all conditions hold, and another if they do not.",
+        "On a terminal, prompts for conditions and operations. Otherwise, reads them from a file or from standard input."
+                + " Exits with status 5 if a condition did not hold."}, footer = {"",
+                        "The input has three parts: conditions, operations to run if all hold, and",
+                        "operations to run if not. An empty line ends a part. Conditions compare value,",
+                        "version, create, mod or lease with =, !=, < or >. Operations are put, get and",
+                        "del with etcdctl's options and quoting. The JSON body of 'POST /v1/txn' also",
+                        "works. In a script, the lines after 'txn' are the input.", "",
+                        "Example: take the key if it does not exist, or else print its owner.",
+                        "  create(\"owner\") = 0", "",
+                        "  put owner me", "",
+                        "  get owner"})
+public final class TxnCommand implements Callable<Integer> {
+    private final Invocation invocation;
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "JSON", //
+            description = "Transaction as JSON, or '-' to read it from standard input.")
+    private @Nullable String json;
+
+    @Option(names = {"-f", "--file"}, paramLabel = "FILE", description = "Read the transaction from this file.")
+    private @Nullable Path file;
+
+    @Option(names = {"-i", "--interactive"}, description = "Has no effect; accepted for etcdctl's scripts.")
+    boolean interactive;
+
+    public TxnCommand(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    @Override
+    public Integer call() throws CommandException, RequestException {
+        try {
+            return readAndRun();
+        } catch (InvalidTextException e) {
+            throw CommandException.of(e);
+        } catch (IOException e) {
+            throw new CommandException(ExitCode.USAGE, "unreadable", "cannot read the transaction: " + e.getMessage(), "use --file");
+        }
+    }
+
+    private int readAndRun() throws CommandException, RequestException, IOException {
+        Session session = invocation.session();
+        TextInput following = invocation.following();
+        if (json == null && file == null && session.isTerminal()) {
+            return run(new TxnPrompter(session, following).ask());
+        }
+        boolean readsInput = file == null ? json == null || json.equals("-") : json == null && FileArgument.isInput(file);
+        if (readsInput && following != null && !session.isTerminal()) {
+            return run(new TxnReader(following).read());
+        }
+        byte[] bytes = new ValueSource(session.in()).of(readsInput && file == null ? "-" : json, file).array();
+        String source = readsInput ? "standard input" : file == null ? "the argument" : file.toString();
+        String text = TextInput.decode(bytes, source);
+        if (text.stripLeading().startsWith("{")) {
+            return show(new KeyClient(invocation.cluster()).transaction(text.getBytes(StandardCharsets.UTF_8)));
+        }
+        return run(new TxnReader(TextInput.of(new ByteArrayInputStream(bytes), source)).readAll());
+    }
+
+    private int run(KeyTransaction transaction) throws CommandException, RequestException {
+        Optional<TxnRequest> plain = transaction.plain();
+        if (plain.isPresent() && !invocation.isEtcdctlJson()) {
+            return show(new KeyClient(invocation.cluster()).transaction(plain.get()));
+        }
+        ObjectNode response = invocation.gateway().run(transaction);
+        TransactionReport report = TransactionReport.of(transaction, response);
+        if (invocation.isEtcdctlJson()) {
+            invocation.showJson(EtcdctlJson.transaction(response));
+        } else {
+            invocation.show(report, (done, out) -> KeyResultView.transaction(transaction, done, invocation.literalValues(), out));
+        }
+        return report.succeeded() ? ExitCode.OK : ExitCode.COMPARE_FAILED;
+    }
+
+    private int show(TxnResponse response) {
+        invocation.show(response, KeyValueView::transaction);
+        return response.succeeded() ? ExitCode.OK : ExitCode.COMPARE_FAILED;
+    }
+}
