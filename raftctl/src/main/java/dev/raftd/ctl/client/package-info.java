@@ -1,6 +1,6 @@
 /// HTTP client for a cluster, with failover. Reports whether a failed request may have been applied.
 ///
-///     command ──> Cluster ── one endpoint after the other ──> MemberConnections ── HTTP/JSON ──> raftd
+///     service ──> Cluster ── one endpoint after the other ──> MemberConnections ── HTTP/JSON ──> raftd
 ///                    │                                            │
 ///                    └── answer | RequestException <── Attempt ───┘   (answered, refused, not sent, lost)
 ///
@@ -10,6 +10,8 @@
 /// 2. Every request has a timeout, and every answer has a size limit.
 /// 3. An answer that does not match the API's JSON format is reported as lost, with a reason.
 /// 4. Credentials go only to an endpoint that the user has named, or that has proven to be a member; see [Authorization].
+///
+/// The clients in [dev.raftd.ctl.client.service] build the requests.
 ///
 /// This package never prints, chooses exit statuses, follows redirects or uses a proxy.
 ///
