@@ -258,8 +258,7 @@ public final class DevCluster implements AutoCloseable {
     }
 
     /// Null unless the plan made the cluster breakable.
-    public @Nullable
-    DevFaults faults() {
+    public @Nullable DevFaults faults() {
         return links == null ? null : new DevFaults(List.copyOf(members), links);
     }
 

@@ -25,8 +25,7 @@ public final class CopyPoller implements AutoCloseable {
     /// Null if no member reports its state.
     ///
     /// @throws CommandException if the members reject the user
-    public @Nullable
-    CopyReport read() throws CommandException {
+    public @Nullable CopyReport read() throws CommandException {
         try {
             return CopySurvey.collect(cluster);
         } catch (CommandException e) {

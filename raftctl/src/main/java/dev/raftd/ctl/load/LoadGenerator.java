@@ -139,8 +139,7 @@ public final class LoadGenerator implements AutoCloseable {
     }
 
     /// An error message of a server; null if there was none.
-    public @Nullable
-    String anyRefusal() {
+    public @Nullable String anyRefusal() {
         return clients.stream().map(client -> client.requests.lastRefusal()).filter(Objects::nonNull).findAny().orElse(null);
     }
 

@@ -104,7 +104,8 @@ public record LockQueue(Cluster cluster, Bytes name) {
     /// @return false if the key was deleted
     public boolean update(Place own, String lease, Bytes value) throws RequestException {
         TxnCondition exists = new TxnCondition(own.key, null, null, own.token, null, null, null, null);
-        return new KeyClient(cluster).transaction(new TxnRequest(List.of(exists), List.of(TxnOperation.put(own.key, value, lease)), null)).succeeded();
+        return new KeyClient(cluster).transaction(new TxnRequest(List.of(exists), List.of(TxnOperation.put(own.key, value, lease)), null))
+                .succeeded();
     }
 
     /// Runs the action on another thread when the client's key is deleted.

@@ -44,7 +44,8 @@ public record LockReport(String name, List<Client> clients) {
 
     private static @Nullable ChangeAuthor creator(Cluster cluster, KeyValue kv) {
         try {
-            return new DiagnosisClient(cluster).authors(kv.key()).changes().stream().filter(change -> change.revision() == kv.createRevision()).findFirst()
+            return new DiagnosisClient(cluster).authors(kv.key()).changes().stream()
+                    .filter(change -> change.revision() == kv.createRevision()).findFirst()
                     .orElse(null);
         } catch (RequestException e) {
             return null; // the report calls the host and the user unknown

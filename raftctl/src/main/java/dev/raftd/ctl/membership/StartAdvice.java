@@ -22,14 +22,14 @@ public record StartAdvice(Invocation invocation, @Nullable JoinCommand command) 
         Cluster cluster = invocation.cluster();
         // the change is done, so a failure of this request must not fail the command
         return new StartAdvice(invocation,
-                new DiagnosisClient(cluster).why(cluster.connected(), 0, cluster.timeout()) instanceof Attempt.Answered<Evidence>(Evidence evidence)
-                        ? JoinCommand.of(member.id(), member.peerUrl(), evidence)
-                        : null);
+                new DiagnosisClient(cluster).why(cluster.connected(), 0,
+                        cluster.timeout()) instanceof Attempt.Answered<Evidence>(Evidence evidence)
+                                ? JoinCommand.of(member.id(), member.peerUrl(), evidence)
+                                : null);
     }
 
     /// The note for standard output.
-    public @Nullable
-    String note(@Nullable String ofLeader) {
+    public @Nullable String note(@Nullable String ofLeader) {
         return command != null && isForPeople() ? JoinCommand.NOT_RUNNING + "start it with: " + command.line() : ofLeader;
     }
 

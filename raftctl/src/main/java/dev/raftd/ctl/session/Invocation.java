@@ -50,8 +50,7 @@ public final class Invocation {
     }
 
     /// The lines after this command in a script or in pasted text; null outside a shell.
-    public @Nullable
-    TextInput following() {
+    public @Nullable TextInput following() {
         return following;
     }
 
@@ -129,8 +128,7 @@ public final class Invocation {
     }
 
     /// Null unless this line is for the cluster of `raftctl dev`.
-    public @Nullable
-    DevFaults faults() {
+    public @Nullable DevFaults faults() {
         return options.endpoints == null ? session.faults() : null;
     }
 

@@ -112,8 +112,7 @@ public final class Session implements AutoCloseable {
     }
 
     /// Null outside the shell of `raftctl dev`.
-    public @Nullable
-    DevFaults faults() {
+    public @Nullable DevFaults faults() {
         return faults;
     }
 
@@ -131,8 +130,7 @@ public final class Session implements AutoCloseable {
     }
 
     /// Standard input, or null if a shell reads it.
-    public @Nullable
-    InputStream in() {
+    public @Nullable InputStream in() {
         return in;
     }
 
@@ -182,8 +180,7 @@ public final class Session implements AutoCloseable {
     }
 
     /// Reads a line from the user; null at the end of the input.
-    public @Nullable
-    String readLine() throws IOException {
+    public @Nullable String readLine() throws IOException {
         return readLine(true);
     }
 
@@ -208,8 +205,7 @@ public final class Session implements AutoCloseable {
     }
 
     /// The terminal of the interactive shell, null without one.
-    public @Nullable
-    OpenTerminal shellTerminal() {
+    public @Nullable OpenTerminal shellTerminal() {
         return shellTerminal;
     }
 

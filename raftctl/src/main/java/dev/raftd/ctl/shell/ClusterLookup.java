@@ -138,8 +138,9 @@ final class ClusterLookup implements AutoCloseable {
 
     /// The keys that start with the prefix and are valid UTF-8.
     List<String> keys(String prefix) {
-        return candidates(() -> new KeyClient(completion).range(Bytes.utf8(prefix), KEYS_MAX, true).kvs().stream().map(kv -> kv.key().asUtf8())
-                .filter(Objects::nonNull).toList());
+        return candidates(
+                () -> new KeyClient(completion).range(Bytes.utf8(prefix), KEYS_MAX, true).kvs().stream().map(kv -> kv.key().asUtf8())
+                        .filter(Objects::nonNull).toList());
     }
 
     private List<String> candidates(Callable<List<String>> request) {

@@ -62,7 +62,8 @@ public record CheckReport(CheckStatus status, String code, String sentence, @Nul
             return this;
         }
         List<String> faults = ParallelRequests.values(ParallelRequests.askAll(cluster, members,
-                member -> new HealthClient(member).healthFault(member.connected()).map(fault -> member.connected() + " fails /health: " + fault)
+                member -> new HealthClient(member).healthFault(member.connected())
+                        .map(fault -> member.connected() + " fails /health: " + fault)
                         .orElse(null)));
         return faults.isEmpty()
                 ? this

@@ -204,8 +204,7 @@ public final class ClusterSurvey {
     }
 
     /// The endpoint at which a member answered [#collect]; null if another member forwarded its evidence.
-    public @Nullable
-    Endpoint endpointOf(Evidence evidence) {
+    public @Nullable Endpoint endpointOf(Evidence evidence) {
         return asked.stream().filter(endpoint -> attempts.get(endpoint) instanceof Attempt.Answered<Evidence>(Evidence e) && e == evidence)
                 .findFirst().orElse(null);
     }
@@ -333,9 +332,10 @@ public final class ClusterSurvey {
             return List.of();
         }
         List<ParallelRequests.Request<Evidence>> requests = ids.stream().<ParallelRequests.Request<Evidence>>map(
-                id -> () -> new DiagnosisClient(cluster).whyOfMember(relay, id, index) instanceof Attempt.Answered<Evidence>(Evidence e) && e.id() == id
-                        ? e
-                        : null)
+                id -> () -> new DiagnosisClient(cluster).whyOfMember(relay, id, index) instanceof Attempt.Answered<Evidence>(Evidence e)
+                        && e.id() == id
+                                ? e
+                                : null)
                 .toList();
         return ParallelRequests.values(ParallelRequests.askWithin(clock, remainingTimeout.plus(RELAY_TIMEOUT), requests)).stream()
                 .filter(evidence -> evidence.clusterId().equals(clusterId())).toList();

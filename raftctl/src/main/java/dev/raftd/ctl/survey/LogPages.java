@@ -40,8 +40,7 @@ public final class LogPages {
     }
 
     /// The first index of the range that the limit leaves out; null if there is none.
-    public @Nullable
-    Long next() {
+    public @Nullable Long next() {
         return end < last ? end + 1 : null;
     }
 

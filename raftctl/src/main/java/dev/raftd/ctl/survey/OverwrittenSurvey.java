@@ -15,12 +15,14 @@ import java.util.List;
 /// Asks members which of their entries were overwritten. The answers only add to another result, so a member that fails is skipped.
 public final class OverwrittenSurvey {
     /// Another result with these entries.
-    public record WithOverwritten<T>(@JsonUnwrapped T result, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<OverwrittenRange> overwritten) {}
+    public record WithOverwritten<T>(@JsonUnwrapped T result,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<OverwrittenRange> overwritten) {}
 
     private OverwrittenSurvey() {}
 
     public static List<OverwrittenRange> collect(Cluster cluster, List<Endpoint> members, long from, long to) {
-        return ParallelRequests.values(ParallelRequests.askAll(cluster, members, member -> new InspectClient(member).overwritten())).stream()
+        return ParallelRequests.values(ParallelRequests.askAll(cluster, members, member -> new InspectClient(member).overwritten()))
+                .stream()
                 .flatMap(answer -> answer.ranges().stream()).filter(range -> range.overlaps(from, to)).toList();
     }
 

@@ -138,7 +138,8 @@ class ClusterTest {
     void expiredSessionLeavesTheOutcomeOfALostWriteUnknown() {
         one.hangUp(PUT);
         two.refuse(PUT, ErrorCode.SESSION_EXPIRED, Outcome.NOT_APPLIED);
-        assertThat(failure(() -> new KeyClient(cluster(one, two)).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        assertThat(failure(() -> new KeyClient(cluster(one, two)).put(KEY, VALUE, null, null)).kind())
+                .isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 
     /// A new session would not recognize the write, so it could be applied twice.
@@ -164,7 +165,8 @@ class ClusterTest {
     void rejectionByAnotherMemberLeavesTheOutcomeOfALostWriteUnknown() {
         one.hangUp(PUT);
         two.refuse(PUT, ErrorCode.NO_LEADER, Outcome.NOT_APPLIED);
-        assertThat(failure(() -> new KeyClient(cluster(one, two)).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        assertThat(failure(() -> new KeyClient(cluster(one, two)).put(KEY, VALUE, null, null)).kind())
+                .isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 
     @Test
@@ -245,7 +247,8 @@ class ClusterTest {
     void outcomeStaysUnknownWhenTheNextMemberRejectsTheRetry() {
         one.refuse(PUT, ErrorCode.TIMEOUT, Outcome.UNKNOWN);
         two.refuse(PUT, ErrorCode.NO_LEADER, Outcome.NOT_APPLIED);
-        assertThat(failure(() -> new KeyClient(cluster(one, two)).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        assertThat(failure(() -> new KeyClient(cluster(one, two)).put(KEY, VALUE, null, null)).kind())
+                .isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 
     /// These errors say nothing about the first attempt, which may still be applied.
@@ -329,7 +332,8 @@ class ClusterTest {
     void theOwnWorkOfThisProcessExtendsTheTimeoutOfAReadButNotForEver() throws RequestException {
         one.slow("GET /v1/status", Duration.ofMillis(2_500), Samples.status(1, 1, 122, 122)).stall(GET);
         transport.clock().requestStarted();
-        assertThat(new InspectClient(new Cluster(transport, List.of(one.endpoint()), Duration.ofSeconds(2))).status().self().id()).isEqualTo(1);
+        assertThat(new InspectClient(new Cluster(transport, List.of(one.endpoint()), Duration.ofSeconds(2))).status().self().id())
+                .isEqualTo(1);
         Cluster hasty = new Cluster(transport, List.of(one.endpoint()), Duration.ofMillis(100));
         assertThat(failure(() -> new KeyClient(hasty).get(KEY, false)).problem().detail()).contains("no answer within");
     }
@@ -404,7 +408,8 @@ class ClusterTest {
         one.text("GET /v1/status", 200, "application/json", status).on("GET /v1/snapshot", new MockResponse.Builder().code(200).body("xy")
                 .headersDelay(600, TimeUnit.MILLISECONDS).throttleBody(1, 1, TimeUnit.HOURS).build());
         try (MemberConnections impatient = new MemberConnections(Duration.ofMillis(200), Duration.ofMillis(200))) {
-            Download download = new SnapshotClient(new Cluster(impatient, List.of(one.endpoint()), Duration.ofMinutes(1))).download(false, null);
+            Download download = new SnapshotClient(new Cluster(impatient, List.of(one.endpoint()), Duration.ofMinutes(1))).download(false,
+                    null);
             assertThat(failure(() -> length(download)).problem().detail()).endsWith("nothing arrived for 200 ms");
         }
     }
@@ -415,7 +420,8 @@ class ClusterTest {
     void silentDownloadTimesOut() throws RequestException {
         one.on("GET /v1/snapshot", new MockResponse.Builder().code(200).body("xy").throttleBody(1, 1, TimeUnit.HOURS).build());
         try (MemberConnections impatient = new MemberConnections(Duration.ofMillis(200), Duration.ofMillis(200))) {
-            Download download = new SnapshotClient(new Cluster(impatient, List.of(one.endpoint()), Duration.ofMinutes(1))).download(false, null);
+            Download download = new SnapshotClient(new Cluster(impatient, List.of(one.endpoint()), Duration.ofMinutes(1))).download(false,
+                    null);
             assertThat(failure(() -> length(download)).problem().detail()).endsWith("broke after 1 of 2 bytes: nothing arrived for 200 ms");
         }
     }
@@ -442,7 +448,8 @@ class ClusterTest {
         one.on("GET /v1/ready/stream", new MockResponse.Builder().code(200).body(line + line)
                 .throttleBody(line.length(), 1, TimeUnit.HOURS).build());
         try (MemberConnections impatient = new MemberConnections(Duration.ofSeconds(1), Duration.ofSeconds(1));
-                JsonLines<ReadyTrace> follower = new InspectClient(new Cluster(impatient, List.of(one.endpoint()), Duration.ofMinutes(1))).followReadys()) {
+                JsonLines<ReadyTrace> follower = new InspectClient(new Cluster(impatient, List.of(one.endpoint()), Duration.ofMinutes(1)))
+                        .followReadys()) {
             assertThat(follower.next()).isNotNull();
             assertThat(failure(follower::next).problem().detail()).isEqualTo("the member stopped responding");
         }

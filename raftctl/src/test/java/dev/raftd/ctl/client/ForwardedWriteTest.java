@@ -33,7 +33,8 @@ class ForwardedWriteTest {
     }
 
     private WriteResponse put() throws RequestException {
-        return new KeyClient(new Cluster(transport, List.of(one.endpoint(), two.endpoint()), timeout)).put(Bytes.utf8("k"), Bytes.utf8("v"), null, null);
+        return new KeyClient(new Cluster(transport, List.of(one.endpoint(), two.endpoint()), timeout)).put(Bytes.utf8("k"), Bytes.utf8("v"),
+                null, null);
     }
 
     private RequestFailure failure() {

@@ -58,11 +58,13 @@ class ParallelRequestsTest {
                 MemberConnections transport = new MemberConnections()) {
             Cluster cluster = new Cluster(transport, List.of(new Endpoint("http://127.0.0.1:" + silent.getLocalPort())),
                     Duration.ofHours(1));
-            List<MemberAnswer<Object>> late = ParallelRequests.askWithin(cluster.clock(), Duration.ofMillis(1), List.of(new InspectClient(cluster)::status));
+            List<MemberAnswer<Object>> late = ParallelRequests.askWithin(cluster.clock(), Duration.ofMillis(1),
+                    List.of(new InspectClient(cluster)::status));
             assertThat(late.getFirst().failure()).hasMessage("unreachable: no answer within 1 ms");
 
             Thread.currentThread().interrupt();
-            List<MemberAnswer<Object>> cancelled = ParallelRequests.askAll(cluster, cluster.endpoints(), member -> new InspectClient(member).status());
+            List<MemberAnswer<Object>> cancelled = ParallelRequests.askAll(cluster, cluster.endpoints(),
+                    member -> new InspectClient(member).status());
             assertThat(Thread.interrupted()).isTrue();
             assertThat(cancelled.getFirst().failure()).hasMessage("interrupted: the request was cancelled");
         }

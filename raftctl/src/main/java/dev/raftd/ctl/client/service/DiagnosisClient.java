@@ -68,7 +68,8 @@ public final class DiagnosisClient {
     ///
     /// @param window `minute` or `hour`
     public ClientsResponse clients(String window) throws RequestException {
-        return cluster.send(ApiRequest.read(new RequestTarget(Paths.CLIENTS).parameter("window", window).toString(), ClientsResponse.class));
+        return cluster
+                .send(ApiRequest.read(new RequestTarget(Paths.CLIENTS).parameter("window", window).toString(), ClientsResponse.class));
     }
 
     /// @param depth levels of the tree below the prefix
@@ -87,7 +88,8 @@ public final class DiagnosisClient {
     /// @param before the previous page's `next` field, null for the newest changes
     public ChangeAuthors authors(Bytes key, @Nullable Long before) throws RequestException {
         RequestTarget target = new RequestTarget(Paths.AUTHORS).parameter("key", key);
-        return cluster.send(ApiRequest.read((before == null ? target : target.parameter("before", before)).toString(), ChangeAuthors.class));
+        return cluster
+                .send(ApiRequest.read((before == null ? target : target.parameter("before", before)).toString(), ChangeAuthors.class));
     }
 
     /// The connected member's metrics in the Prometheus text format.

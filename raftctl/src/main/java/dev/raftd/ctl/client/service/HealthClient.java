@@ -36,7 +36,8 @@ public final class HealthClient {
 
     /// Lets one member send its clients elsewhere for a while.
     public void drain(Endpoint member) throws RequestException {
-        cluster.with(List.of(member), cluster.timeout()).send(new ApiRequest<>("POST", Paths.DRAIN, new byte[0], Void.class, Safety.READ, null));
+        cluster.with(List.of(member), cluster.timeout())
+                .send(new ApiRequest<>("POST", Paths.DRAIN, new byte[0], Void.class, Safety.READ, null));
     }
 
     /// Succeeds if the member is a voter with a quorum. Needs no permission.

@@ -46,7 +46,8 @@ public final class KeyClient {
 
     public GetResponse get(Bytes key, long revision, boolean serializable) throws RequestException {
         RequestTarget target = new RequestTarget(Paths.KV).segment(key).parameter("revision", revision);
-        return cluster.send(ApiRequest.read((serializable ? target.parameter("serializable", true) : target).toString(), GetResponse.class));
+        return cluster
+                .send(ApiRequest.read((serializable ? target.parameter("serializable", true) : target).toString(), GetResponse.class));
     }
 
     /// @param lease lease to attach the key to, null for none
@@ -135,7 +136,8 @@ public final class KeyClient {
     }
 
     public DeleteResponse deletePrefix(Bytes prefix) throws RequestException {
-        return cluster.writeInSession("DELETE", new RequestTarget(Paths.KV).parameter("prefix", prefix).toString(), null, DeleteResponse.class);
+        return cluster.writeInSession("DELETE", new RequestTarget(Paths.KV).parameter("prefix", prefix).toString(), null,
+                DeleteResponse.class);
     }
 
     /// @param transaction JSON, see `docs/reference/http-api.md`

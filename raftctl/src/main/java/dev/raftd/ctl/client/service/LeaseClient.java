@@ -43,6 +43,7 @@ public final class LeaseClient {
     }
 
     public RevisionResponse revoke(String id) throws RequestException {
-        return cluster.send(cluster.unrepeatableWrite("DELETE", new RequestTarget(Paths.LEASES).segment(id).toString(), null, RevisionResponse.class));
+        return cluster.send(
+                cluster.unrepeatableWrite("DELETE", new RequestTarget(Paths.LEASES).segment(id).toString(), null, RevisionResponse.class));
     }
 }

@@ -26,6 +26,7 @@ public final class CompactCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        return invocation.show(new KeyClient(invocation.cluster()).compact(revision), (answer, out) -> out.line("compacted revision " + revision));
+        return invocation.show(new KeyClient(invocation.cluster()).compact(revision),
+                (answer, out) -> out.line("compacted revision " + revision));
     }
 }

@@ -170,7 +170,8 @@ public final class BundleCommand implements Callable<Integer>, Configured {
         String directory = directory(id);
         add(zip, directory + "metrics.txt", member, each -> new DiagnosisClient(each).metrics().getBytes(StandardCharsets.UTF_8));
         // release 0.6.0 does not hide the token itself
-        add(zip, directory + "log.txt", member, each -> ClusterToken.hiddenIn(new DiagnosisClient(each).processLog()).getBytes(StandardCharsets.UTF_8));
+        add(zip, directory + "log.txt", member,
+                each -> ClusterToken.hiddenIn(new DiagnosisClient(each).processLog()).getBytes(StandardCharsets.UTF_8));
         add(zip, directory + RECORDING, member, this::recording);
     }
 

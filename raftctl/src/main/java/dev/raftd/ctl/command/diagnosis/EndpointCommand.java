@@ -136,7 +136,8 @@ public final class EndpointCommand implements Configured {
         private int showStatus() throws CommandException, RequestException {
             int shown = new StatusCommand(invocation).call();
             List<Endpoint> endpoints = endpoints();
-            List<MemberAnswer<StatusResponse>> answers = ParallelRequests.askAll(invocation.cluster(), endpoints, member -> new InspectClient(member).status());
+            List<MemberAnswer<StatusResponse>> answers = ParallelRequests.askAll(invocation.cluster(), endpoints,
+                    member -> new InspectClient(member).status());
             for (int i = 0; i < answers.size(); i++) {
                 RequestException failure = answers.get(i).failure();
                 if (failure != null) {

@@ -64,7 +64,8 @@ public final class LsCommand implements Callable<Integer> {
         } else {
             TextTable table = KeyValueView.rangeTable();
             ValueText values = describe.valueText(invocation);
-            RangeResponse last = new KeyClient(invocation.cluster()).pages(keys, limit, page -> KeyValueView.range(page, table, values, out),
+            RangeResponse last = new KeyClient(invocation.cluster()).pages(keys, limit,
+                    page -> KeyValueView.range(page, table, values, out),
                     out::isBroken);
             if (last.next() != null) {
                 out.line(Style.FAINT, "... more keys exist; raise --limit to see them");

@@ -58,7 +58,9 @@ public final class JourneyCommand implements Callable<Integer> {
             throw CommandException.usage("usage", "INDEX must be 1 or more", "find an index with 'raftctl log'");
         }
         Cluster cluster = invocation.cluster();
-        Journey journey = choice.index == null ? new InspectClient(cluster).journey(null, choice.key) : withOverwritten(cluster, choice.index);
+        Journey journey = choice.index == null
+                ? new InspectClient(cluster).journey(null, choice.key)
+                : withOverwritten(cluster, choice.index);
         if (mermaid) {
             JourneyDiagram.print(journey, invocation.out());
         } else {

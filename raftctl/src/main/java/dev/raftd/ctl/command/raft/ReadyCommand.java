@@ -87,7 +87,8 @@ public final class ReadyCommand implements Callable<Integer> {
 
     /// Opens the stream before it requests the past Readys, so that none is missed. Skips duplicates by their sequence number.
     private int follow(Cluster cluster) throws RequestException {
-        try (JsonLines<ReadyTrace> stream = new InspectClient(cluster).followReadys(); Registration _ = invocation.session().interrupts().on(stream::cancel)) {
+        try (JsonLines<ReadyTrace> stream = new InspectClient(cluster).followReadys();
+                Registration _ = invocation.session().interrupts().on(stream::cancel)) {
             long lastSeq = last == null || last == 0 ? 0 : show(fetchLast(cluster, last));
             long streamedSeq = 0;
             for (ReadyTrace trace = stream.next(); trace != null && !invocation.out().isBroken(); trace = stream.next()) {

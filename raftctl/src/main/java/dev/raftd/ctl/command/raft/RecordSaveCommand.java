@@ -40,7 +40,8 @@ final class RecordSaveCommand implements Callable<Integer> {
     public Integer call() throws CommandException, RequestException {
         Recording recording = FileArgument.isOutput(file)
                 ? writeTo(FileArgument.binaryOutput(invocation.session()))
-                : new FileDownload(invocation, file, force).save((cluster, _) -> new InspectClient(cluster).recording(), RecordSaveCommand::verify);
+                : new FileDownload(invocation, file, force).save((cluster, _) -> new InspectClient(cluster).recording(),
+                        RecordSaveCommand::verify);
         invocation.showSaved(file, RecordingView.of(recording, file), RecordingView::print);
         return RecordingFiles.reportMissingEvents(List.of(recording), invocation);
     }
