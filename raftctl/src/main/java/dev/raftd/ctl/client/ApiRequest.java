@@ -47,6 +47,16 @@ public record ApiRequest<T>(String method, String target, byte @Nullable [] body
         return new ApiRequest<>(method, target, body, answer, Safety.WRITE, null);
     }
 
+    /// A request that is safe to repeat, although its method is not GET.
+    public static <T> ApiRequest<T> idempotent(String method, String target, byte @Nullable [] body, Class<T> answer) {
+        return new ApiRequest<>(method, target, body, answer, Safety.READ, null);
+    }
+
+    /// A write with a request id of its own, outside a session.
+    public static <T> ApiRequest<T> uniqueWrite(String method, String target, byte @Nullable [] body, Class<T> answer) {
+        return new ApiRequest<>(method, target, body, answer, Safety.REPEATABLE_WRITE, IdempotencyHeader.unique());
+    }
+
     public static <T> ApiRequest<T> read(String target, Class<T> answer) {
         return new ApiRequest<>("GET", target, null, answer, Safety.READ, null);
     }

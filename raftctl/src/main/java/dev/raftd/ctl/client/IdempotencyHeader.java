@@ -6,7 +6,7 @@ import java.util.UUID;
 /// Header that identifies a write, so that the cluster applies it only once even if it is sent again.
 public record IdempotencyHeader(String header, String value) {
     /// The cluster remembers this id for about two million log entries.
-    public static IdempotencyHeader unique() {
+    static IdempotencyHeader unique() {
         return new IdempotencyHeader(Paths.IDEMPOTENCY_KEY, UUID.randomUUID().toString());
     }
 

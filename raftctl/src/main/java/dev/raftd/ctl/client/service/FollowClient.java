@@ -4,7 +4,6 @@ import dev.raftd.api.FollowStatus.SwitchRequested;
 import dev.raftd.api.FollowStatus.VerifyRequested;
 import dev.raftd.api.Paths;
 import dev.raftd.api.RevisionResponse;
-import dev.raftd.ctl.client.ApiRequest.Safety;
 import dev.raftd.ctl.client.ApiRequest;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
@@ -25,7 +24,7 @@ public final class FollowClient {
 
     /// Returns the number of the request, which the status repeats with the result. A repetition changes no data.
     public long requestVerification() throws RequestException {
-        return cluster.send(new ApiRequest<>("POST", Paths.FOLLOW_VERIFY, null, VerifyRequested.class, Safety.READ, null)).request();
+        return cluster.send(ApiRequest.idempotent("POST", Paths.FOLLOW_VERIFY, null, VerifyRequested.class)).request();
     }
 
     /// Returns the copy's revision.
@@ -64,7 +63,7 @@ public final class FollowClient {
 
     private long check(RequestTarget target) throws RequestException {
         String dryRun = target.flag(Paths.DRY_RUN, true).toString();
-        return cluster.send(new ApiRequest<>("POST", dryRun, null, RevisionResponse.class, Safety.READ, null)).revision();
+        return cluster.send(ApiRequest.idempotent("POST", dryRun, null, RevisionResponse.class)).revision();
     }
 
     private <T> T change(RequestTarget target, Class<T> answer) throws RequestException {

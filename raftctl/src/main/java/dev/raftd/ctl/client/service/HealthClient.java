@@ -2,7 +2,6 @@ package dev.raftd.ctl.client.service;
 
 import dev.raftd.api.DrainResponse;
 import dev.raftd.api.Paths;
-import dev.raftd.ctl.client.ApiRequest.Safety;
 import dev.raftd.ctl.client.ApiRequest;
 import dev.raftd.ctl.client.Attempt;
 import dev.raftd.ctl.client.Cluster;
@@ -37,7 +36,7 @@ public final class HealthClient {
     /// Lets one member send its clients elsewhere for a while.
     public void drain(Endpoint member) throws RequestException {
         cluster.with(List.of(member), cluster.timeout())
-                .send(new ApiRequest<>("POST", Paths.DRAIN, new byte[0], Void.class, Safety.READ, null));
+                .send(ApiRequest.idempotent("POST", Paths.DRAIN, new byte[0], Void.class));
     }
 
     /// Succeeds if the member is a voter with a quorum. Needs no permission.

@@ -15,10 +15,8 @@ import dev.raftd.api.RevisionResponse;
 import dev.raftd.api.TxnRequest;
 import dev.raftd.api.TxnResponse;
 import dev.raftd.api.WriteResponse;
-import dev.raftd.ctl.client.ApiRequest.Safety;
 import dev.raftd.ctl.client.ApiRequest;
 import dev.raftd.ctl.client.Cluster;
-import dev.raftd.ctl.client.IdempotencyHeader;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.RequestTarget;
 import java.util.ArrayList;
@@ -154,14 +152,11 @@ public final class KeyClient {
     }
 
     public <T> ApiRequest<T> putRequest(Bytes key, Bytes value, Class<T> answer) {
-        return new ApiRequest<>("PUT", writeTarget(key, null).toString(), cluster.json(new PutRequest(value)), answer,
-                Safety.REPEATABLE_WRITE,
-                IdempotencyHeader.unique());
+        return ApiRequest.uniqueWrite("PUT", writeTarget(key, null).toString(), cluster.json(new PutRequest(value)), answer);
     }
 
     public <T> ApiRequest<T> deleteRequest(Bytes key, Class<T> answer) {
-        return new ApiRequest<>("DELETE", writeTarget(key, null).toString(), null, answer, Safety.REPEATABLE_WRITE,
-                IdempotencyHeader.unique());
+        return ApiRequest.uniqueWrite("DELETE", writeTarget(key, null).toString(), null, answer);
     }
 
     public <T> ApiRequest<T> getRequest(Bytes key, boolean serializable, Class<T> answer) {

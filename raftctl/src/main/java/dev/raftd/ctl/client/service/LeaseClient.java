@@ -5,7 +5,6 @@ import dev.raftd.api.LeaseResponse;
 import dev.raftd.api.LeasesResponse;
 import dev.raftd.api.Paths;
 import dev.raftd.api.RevisionResponse;
-import dev.raftd.ctl.client.ApiRequest.Safety;
 import dev.raftd.ctl.client.ApiRequest;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
@@ -34,7 +33,7 @@ public final class LeaseClient {
     /// Renews a lease. Safe to repeat.
     public LeaseResponse keepAlive(String id) throws RequestException {
         String target = new RequestTarget(Paths.LEASES).segment(id).segment(Paths.KEEP_ALIVE).toString();
-        return cluster.send(new ApiRequest<>("POST", target, null, LeaseResponse.class, Safety.READ, null));
+        return cluster.send(ApiRequest.idempotent("POST", target, null, LeaseResponse.class));
     }
 
     /// Grants a lease with a given id.

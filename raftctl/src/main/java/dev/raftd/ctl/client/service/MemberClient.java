@@ -5,7 +5,6 @@ import dev.raftd.api.MembersResponse;
 import dev.raftd.api.Paths;
 import dev.raftd.api.TransferRequest;
 import dev.raftd.api.TransferResponse;
-import dev.raftd.ctl.client.ApiRequest.Safety;
 import dev.raftd.ctl.client.ApiRequest;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
@@ -36,9 +35,7 @@ public final class MemberClient {
     public ChangePreview preview(MembershipChange change) throws RequestException {
         Object body = change.body();
         String target = new RequestTarget(change.path()).parameter(Paths.DRY_RUN, true).toString();
-        return cluster.send(
-                new ApiRequest<>(change.method(), target, body == null ? null : cluster.json(body), ChangePreview.class, Safety.READ,
-                        null));
+        return cluster.send(ApiRequest.idempotent(change.method(), target, body == null ? null : cluster.json(body), ChangePreview.class));
     }
 
     public TransferResponse transfer(long to) throws RequestException {
