@@ -45,7 +45,12 @@ final class AuthTable {
     }
 
     /// Replaces all users and roles, unless the table's are at least as new. Tokens stay valid for users whose password is the same.
-    void replace(ImportedUsers next) {
+    /// If the other cluster has none, the store stays at its level.
+    void replace(ImportedUsers next, StoreFormat format) {
+        if (next.equals(ImportedUsers.NONE)) {
+            return;
+        }
+        format.raise(FormatLevel.AUTH);
         AuthState before = state;
         if (!next.isNewerThan(before) && !before.header().equals(Header.INITIAL)) {
             return;

@@ -14,21 +14,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Applies [FollowCommand]s to a store, and keeps the rows that [FollowCodec] describes. Confined to the raft loop.
 final class FollowTable {
     private static final Bytes ATTEMPT_ROW = Contents.id(1);
 
-    private final KvStore store;
+    private final Keyspace keys;
     private final Versions versions;
     private final Contents contents;
+    private final AuthTable auth;
+    private final StoreFormat format;
     private @Nullable FollowState state;
 
-    FollowTable(KvStore store, Versions versions, Contents contents) {
-        this.store = store;
+    FollowTable(Keyspace keys, Versions versions, Contents contents, AuthTable auth, StoreFormat format) {
+        this.keys = keys;
         this.versions = versions;
         this.contents = contents;
+        this.auth = auth;
+        this.format = format;
         Bytes row = contents.row(SystemTable.FOLLOW, Bytes.EMPTY);
         state = row == null ? null : FollowCodec.state(row, contents.row(SystemTable.FOLLOW, ATTEMPT_ROW));
     }
@@ -58,13 +63,13 @@ final class FollowTable {
 
     /// Returns null if the command succeeded.
     @Nullable
-    StoreRefusal apply(FollowCommand command, long index, long term) {
+    StoreRefusal apply(FollowCommand command, long index, long term, Function<View, StoreSpace> space) {
         FollowState now = state;
         if (now == null || !isExpected(now, command, term)) {
             return StoreRefusal.NOT_FOLLOWING;
         }
-        long revision = store.revision();
-        StoreRefusal refusal = run(now, command, index, term);
+        long revision = keys.revision();
+        StoreRefusal refusal = run(now, command, index, term, space);
         checkEffect(command, now.phase(), revision);
         return refusal;
     }
@@ -80,21 +85,21 @@ final class FollowTable {
             case PROMOTED -> isPromotion || before == Phase.SWITCHED;
         };
         Invariant.check(isAllowed, "a copy at revision %d is promoted, switched or resumed without the right to it", revisionBefore);
-        boolean isCopied = command instanceof FollowCommand.CopyEvents part && part.revision() == store.revision()
+        boolean isCopied = command instanceof FollowCommand.CopyEvents part && part.revision() == keys.revision()
                 && part.revision() == revisionBefore + 1;
-        Invariant.check(store.revision() == revisionBefore || isCopied || isPromotion,
-                "a copy goes from revision %d to %d without those events", revisionBefore, store.revision());
+        Invariant.check(keys.revision() == revisionBefore || isCopied || isPromotion,
+                "a copy goes from revision %d to %d without those events", revisionBefore, keys.revision());
     }
 
-    private @Nullable StoreRefusal run(FollowState now, FollowCommand command, long index, long term) {
+    private @Nullable StoreRefusal run(FollowState now, FollowCommand command, long index, long term, Function<View, StoreSpace> space) {
         switch (command) {
             case FollowCommand.CopyEvents part -> {
-                return add(now, part);
+                return add(now, part, space);
             }
             case FollowCommand.CopyLeases leases -> copy(leases, index);
-            case FollowCommand.CopyUsers users -> store.replaceUsers(users.users());
+            case FollowCommand.CopyUsers users -> auth.replace(users.users(), format);
             case FollowCommand.CopyCompaction compaction -> {
-                return store.compactTo(compaction.revision());
+                return keys.compactTo(compaction.revision());
             }
             case FollowCommand.NoteContact note -> set(now.with(note.contact()));
             case FollowCommand.NoteVerification(long _, FollowState.Verification result) ->
@@ -103,7 +108,7 @@ final class FollowTable {
             case FollowCommand.RequestVerification _ -> set(now.withRequest(index));
             case FollowCommand.Promote promote -> {
                 dropStagedAfter(0);
-                store.advanceTo(Math.max(store.revision(), now.contact().revision()) + promote.revisions());
+                keys.advanceTo(Math.max(keys.revision(), now.contact().revision()) + promote.revisions());
                 set(now.in(Phase.PROMOTED, ""));
             }
             case FollowCommand.SetForwarding forwarding -> forward(now, forwarding.isOn(), index);
@@ -122,8 +127,8 @@ final class FollowTable {
             case FollowCommand.Update update when update.term() != term ->
                 update.term() == FollowCommand.Update.FORWARDED && now.phase() == Phase.FORWARDING
                         && (update instanceof FollowCommand.CopyLeases || update instanceof FollowCommand.CopyCompaction);
-            case FollowCommand.StopCopying stop -> now.isFollowing() && stop.revision() == store.revision();
-            case FollowCommand.AdvanceSwitch next -> attempt != null && attempt.allows(next, now.phase(), store.revision());
+            case FollowCommand.StopCopying stop -> now.isFollowing() && stop.revision() == keys.revision();
+            case FollowCommand.AdvanceSwitch next -> attempt != null && attempt.allows(next, now.phase(), keys.revision());
             case FollowCommand.NoteStrayWrites _,FollowCommand.FinishSwitch _ -> now.phase() == Phase.SWITCHED;
             case FollowCommand.Update _,FollowCommand.RequestVerification _ -> now.isFollowing();
             case FollowCommand.Promote _ -> isSteady || now.phase() == Phase.STOPPED;
@@ -154,7 +159,7 @@ final class FollowTable {
         try (View view = versions.writerView()) {
             leases = LeaseTable.all(view);
         }
-        leases.stream().filter(now::inherits).forEach(lease -> store.restartLease(new Lease(lease.id(), lease.ttlSeconds(), index)));
+        leases.stream().filter(now::inherits).forEach(lease -> keys.restartLease(new Lease(lease.id(), lease.ttlSeconds(), index)));
         set(now.in(Phase.PROMOTED, ""));
     }
 
@@ -165,13 +170,13 @@ final class FollowTable {
         }
     }
 
-    private @Nullable StoreRefusal add(FollowState now, FollowCommand.CopyEvents part) {
-        if (part.revision() <= store.revision()) {
+    private @Nullable StoreRefusal add(FollowState now, FollowCommand.CopyEvents part, Function<View, StoreSpace> space) {
+        if (part.revision() <= keys.revision()) {
             return null;
         }
         // the id of a row is the number of events up to its end
         boolean continuesParts = part.offset() == 0 || contents.row(SystemTable.STAGED_EVENTS, Contents.id(part.offset())) != null;
-        if (part.revision() != store.revision() + 1 || !continuesParts) {
+        if (part.revision() != keys.revision() + 1 || !continuesParts) {
             return StoreRefusal.FUTURE_REVISION;
         }
         dropStagedAfter(part.offset());
@@ -179,16 +184,16 @@ final class FollowTable {
             contents.set(SystemTable.STAGED_EVENTS, Contents.id(part.offset() + (long) part.events().size()), FollowCodec.row(part));
             return null;
         }
-        StoreRefusal refusal = commit(now, part);
+        StoreRefusal refusal = commit(now, part, space);
         dropStagedAfter(0);
         return refusal;
     }
 
     /// Checks all parts, and then applies them. It decodes one at a time, because events take several times the memory of their rows.
-    private @Nullable StoreRefusal commit(FollowState now, FollowCommand.CopyEvents last) {
+    private @Nullable StoreRefusal commit(FollowState now, FollowCommand.CopyEvents last, Function<View, StoreSpace> space) {
         List<Bytes> ids = staged(0);
         List<StoreChange> checked = new ArrayList<>();
-        StoreRefusal refusal = check(ids, last, ids.isEmpty() ? checked::addAll : _ -> {});
+        StoreRefusal refusal = check(ids, last, space, ids.isEmpty() ? checked::addAll : _ -> {});
         if (refusal != null) {
             return refusal;
         }
@@ -202,7 +207,8 @@ final class FollowTable {
         return null;
     }
 
-    private @Nullable StoreRefusal check(List<Bytes> ids, FollowCommand.CopyEvents last, Consumer<List<StoreChange>> checked) {
+    private @Nullable StoreRefusal check(List<Bytes> ids, FollowCommand.CopyEvents last, Function<View, StoreSpace> space,
+            Consumer<List<StoreChange>> checked) {
         long added = 0;
         long onDisk = 0;
         try (View view = versions.writerView()) {
@@ -218,7 +224,7 @@ final class FollowTable {
                 }
                 checked.accept(changes);
             }
-            return store.space(view).check(added, onDisk);
+            return space.apply(view).check(added, onDisk);
         }
     }
 
@@ -230,7 +236,7 @@ final class FollowTable {
 
     /// Returns the size of the revision so far.
     private Peaks commitPart(FollowCommand.CopyEvents part, List<StoreChange> changes, Peaks earlier) {
-        store.commitCopied(part.revision(), changes);
+        keys.commitCopied(part.revision(), changes);
         List<KeyValue> events = part.events();
         events.forEach(this::addLeaseOf);
         return plus(earlier, events);
@@ -268,20 +274,20 @@ final class FollowTable {
     /// A grant makes no event, and the lease may have ended on the source by now, so an event never waits for a lookup.
     private void addLeaseOf(KeyValue event) {
         if (event.lease() != 0 && LeaseTable.get(contents, event.lease()) == null) {
-            store.putLease(Lease.placeholder(event.lease()));
+            keys.putLease(Lease.placeholder(event.lease()));
         }
     }
 
     /// Ignores the quota, because the keys of these leases have passed it or will be checked.
     private void copy(FollowCommand.CopyLeases leases, long index) {
-        leases.granted().forEach(lease -> store.putLease(new Lease(lease.id(), lease.ttlSeconds(), index)));
+        leases.granted().forEach(lease -> keys.putLease(new Lease(lease.id(), lease.ttlSeconds(), index)));
         for (long lease : leases.ended()) {
             boolean isEmpty;
             try (View view = versions.writerView()) {
                 isEmpty = LeaseTable.exists(view, lease) && !LeaseTable.hasKeys(view, lease);
             }
             if (isEmpty) {
-                store.removeLease(lease);
+                keys.removeLease(lease);
             }
         }
     }

@@ -25,15 +25,10 @@ public final class KvStore {
     /// keeps them until it has applied the whole batch of entries. Results beyond the limit are read later, see
     /// [WriteResult.DeferredRead].
     private static final int RESULT_BYTES_MAX = 8 << 20;
-    /// Number of old versions that a running compaction drops for each new version.
-    private static final int COMPACTION_FACTOR = 4;
-    /// When compaction is paced, a large version counts as several versions of this size.
-    private static final int BYTES_PER_CHANGE = 256;
-    /// Keeps a slice of the compaction short, even after many keys were deleted at once.
-    private static final int CHANGES_PER_SLICE_MAX = 10_000;
 
     private final Versions versions;
     private final Contents contents;
+    private final Keyspace keys;
     private final ProposalTable proposals;
     private final Sessions sessions;
     private final AuthTable auth;
@@ -46,18 +41,9 @@ public final class KvStore {
     private Ancestry ancestry;
     private long appliedIndex;
     private long appliedTerm;
-    private long revision;
-    private long compacted;
-    private StoreObserver observer = StoreObserver.NONE;
-    private EntryValues values = new EntryValues(ValueFiles.NONE);
-    /// Number of new versions that [#compactAfterWrites] has not accounted for yet.
-    private long unaccountedChanges;
     /// The unused part of [#RESULT_BYTES_MAX]. It differs between members, so it must not affect the store's contents.
     private long resultBytesLeft = RESULT_BYTES_MAX;
-    /// How much all commands since the start have grown the current keys.
-    private long grownBytes;
     private long hash;
-    private long leaseCount;
     private boolean hasSpaceAlarm;
     private boolean hasCorruptAlarm;
 
@@ -74,8 +60,6 @@ public final class KvStore {
         contents = new Contents(versions, keysHash);
         appliedIndex = position.index();
         appliedTerm = position.term();
-        revision = position.revision();
-        compacted = position.compacted();
         try (View view = versions.writerView()) {
             proposals = new ProposalTable(view);
             sessions = new Sessions(contents, view);
@@ -85,20 +69,16 @@ public final class KvStore {
             publishedAuth = auth.state();
             limits = new LimitTable(contents, view);
             publishedLimits = limits.settings();
-            leaseCount = LeaseTable.count(view);
+            keys = new Keyspace(versions, contents, position, LeaseTable.count(view), this::announceCompaction);
             readAlarms(view);
             format = new StoreFormat(versions, contents, view);
         }
-        follow = new FollowTable(this, versions, contents);
+        follow = new FollowTable(keys, versions, contents, auth, format);
         hash = format.loadedHash(position, content());
     }
 
-    /// Replaces the users and roles with those of another cluster. A store without any stays at its level.
     void replaceUsers(ImportedUsers users) {
-        if (!users.equals(ImportedUsers.NONE)) {
-            format.raise(FormatLevel.AUTH);
-            auth.replace(users);
-        }
+        auth.replace(users, format);
     }
 
     /// Makes the first store of a new cluster a copy of the cluster from which it was imported.
@@ -120,13 +100,12 @@ public final class KvStore {
     /// Sets the files that have this store's large values, and that will have those of further entries. Call it before other threads use
     /// the store.
     public KvStore attach(ValueFiles files) {
-        versions.attach(files);
-        values = new EntryValues(files);
+        keys.attach(files);
         return this;
     }
 
     ValueFiles files() {
-        return values.files();
+        return keys.values().files();
     }
 
     // reading
@@ -138,7 +117,7 @@ public final class KvStore {
 
     /// The revision after the last applied entry.
     public long revision() {
-        return revision;
+        return keys.revision();
     }
 
     /// The hash of all states up to the last applied entry.
@@ -148,7 +127,7 @@ public final class KvStore {
 
     /// The hash of the current contents.
     long content() {
-        return contents.hash() + proposals.hash() + StateHash.compacted(compacted);
+        return contents.hash() + proposals.hash() + StateHash.compacted(keys.compacted());
     }
 
     /// The sequence number of the last applied proposal from this incarnation of the member, 0 if there is none; see [ProposalOrigin].
@@ -161,11 +140,11 @@ public final class KvStore {
         resultBytesLeft = RESULT_BYTES_MAX;
         proposals.save(versions);
         versions.set(SystemTable.CONTENT, Bytes.EMPTY, Contents.id(content()));
-        Position position = new Position(appliedIndex, appliedTerm, revision, hash, compacted);
+        Position position = new Position(appliedIndex, appliedTerm, keys.revision(), hash, keys.compacted());
         publishedAuth = auth.state();
         publishedLimits = limits.settings();
         try (View view = versions.publish(position)) {
-            return new StoreState(position, view.usage(), membership, leaseCount, hasSpaceAlarm, hasCorruptAlarm, format.level(),
+            return new StoreState(position, view.usage(), membership, keys.leaseCount(), hasSpaceAlarm, hasCorruptAlarm, format.level(),
                     auth.state(), ancestry, follow.state());
         }
     }
@@ -207,18 +186,18 @@ public final class KvStore {
             throw new InvariantError("entry " + e.index() + " cannot be applied after entry " + appliedIndex);
         }
         if (e.term() != appliedTerm) {
-            setAncestry(ancestry.afterTerm(new StorePoint(appliedIndex, revision)));
+            setAncestry(ancestry.afterTerm(new StorePoint(appliedIndex, keys.revision())));
         }
     }
 
     private void advance(Entry e, long change) {
         appliedIndex = e.index();
         appliedTerm = e.term();
-        hash = format.rollHash(hash, appliedIndex, revision, content(), change);
+        hash = format.rollHash(hash, appliedIndex, keys.revision(), content(), change);
     }
 
     private ApplyResult decodeAndApply(Entry e) {
-        return switch (values.decode(e.index(), e.data())) {
+        return switch (keys.values().decode(e.index(), e.data())) {
             case DecodedEntry.UnknownFormat d -> new ApplyResult.NewerFormat(d.format(), d.description());
             case DecodedEntry.Malformed d -> new ApplyResult.Skipped(d.reason());
             case DecodedEntry.DecodedCommand d ->
@@ -238,14 +217,13 @@ public final class KvStore {
             return announce(p.origin(), a);
         }
         if (decoded.format() == FormatLevel.LEGACY) {
-            compacted = format.replay(e, p, compacted);
-            revision = Math.max(revision, compacted);
+            keys.replayed(format.replay(e, p, keys.compacted()));
             return ApplyResult.NOTHING;
         }
         // also for a repeated request, because its result can contain keys and values
         AuthRefusal denied = authorize(p);
         if (denied != null) {
-            return new ApplyResult.AppliedWrite(p.origin(), e.index(), e.term(), new WriteResult.WriteRefused(revision, denied));
+            return new ApplyResult.AppliedWrite(p.origin(), e.index(), e.term(), new WriteResult.WriteRefused(keys.revision(), denied));
         }
         return switch (p.requestId()) {
             case null -> runProposal(e, p);
@@ -254,7 +232,7 @@ public final class KvStore {
                 if (original != null) {
                     yield answerRepeat(e, p, fingerprint, original);
                 }
-                ApplyResult legacyRepeat = format.answerLegacyRepeat(e, p, id, revision);
+                ApplyResult legacyRepeat = format.answerLegacyRepeat(e, p, id, keys.revision());
                 if (legacyRepeat != null) {
                     yield legacyRepeat;
                 }
@@ -292,21 +270,21 @@ public final class KvStore {
     }
 
     private ApplyResult.AppliedWrite runProposal(Entry e, Proposal p) {
-        long grownBefore = grownBytes;
+        long grownBefore = keys.grownBytes();
         WriteResult result = run(e, p.requester(), p.command());
-        return new ApplyResult.AppliedWrite(p.origin(), e.index(), e.term(), result, grownBytes - grownBefore);
+        return new ApplyResult.AppliedWrite(p.origin(), e.index(), e.term(), result, keys.grownBytes() - grownBefore);
     }
 
     private ApplyResult runAndRemember(Entry e, Proposal p, long fingerprint, ResultSink results) {
-        long before = revision;
+        long before = keys.revision();
         ApplyResult.AppliedWrite applied = runProposal(e, p);
         StoreRefusal refusal = applied.result() instanceof WriteResult.WriteRefused refused ? refused.refusal() : null;
-        results.add(new RememberedResult(fingerprint, e.index(), e.term(), before, revision > before, refusal));
+        results.add(new RememberedResult(fingerprint, e.index(), e.term(), before, keys.revision() > before, refusal));
         return applied;
     }
 
     private ApplyResult refused(Entry e, Proposal p, StoreRefusal refusal) {
-        return new ApplyResult.AppliedWrite(p.origin(), e.index(), e.term(), new WriteResult.WriteRefused(revision, refusal));
+        return new ApplyResult.AppliedWrite(p.origin(), e.index(), e.term(), new WriteResult.WriteRefused(keys.revision(), refusal));
     }
 
     /// Returns the result from when the command was first applied.
@@ -323,12 +301,12 @@ public final class KvStore {
         if (!(command instanceof Write write)) {
             return new WriteResult.Applied(original.after());
         }
-        if (original.before() < compacted) {
+        if (original.before() < keys.compacted()) {
             return new WriteResult.AppliedBefore(original.after());
         }
         try (View view = versions.writerView()) {
             // do not read ranges here: at a past revision, even counting their keys means reading them
-            Evaluation evaluation = new Evaluation(view, original.before(), compacted).limitReads(0).limitBytes(resultBytesLeft)
+            Evaluation evaluation = new Evaluation(view, original.before(), keys.compacted()).limitReads(0).limitBytes(resultBytesLeft)
                     .avoidDisk();
             if (evaluation.readsCompacted(write)) {
                 return new WriteResult.AppliedBefore(original.after());
@@ -346,13 +324,13 @@ public final class KvStore {
                 || command instanceof LimitCommand || command instanceof TimelineCommand
                 || (command instanceof FollowCommand && !(command instanceof FollowCommand.CopyEvents));
         if (follow.forbids(command)) {
-            return new WriteResult.WriteRefused(revision, StoreRefusal.READ_ONLY);
+            return new WriteResult.WriteRefused(keys.revision(), StoreRefusal.READ_ONLY);
         }
         if (hasCorruptAlarm && !isMaintenance) {
-            return new WriteResult.WriteRefused(revision, StoreRefusal.CORRUPT);
+            return new WriteResult.WriteRefused(keys.revision(), StoreRefusal.CORRUPT);
         }
         if (isRolledBack() && command.changesData()) {
-            return new WriteResult.WriteRefused(revision, StoreRefusal.ROLLED_BACK);
+            return new WriteResult.WriteRefused(keys.revision(), StoreRefusal.ROLLED_BACK);
         }
         return switch (command) {
             case Write write -> write(write);
@@ -360,21 +338,21 @@ public final class KvStore {
             case Command.RevokeLease revoke -> revoke(revoke.id(), false);
             case Command.ExpireLease expire -> expire(expire, e.term());
             case Command.CheckpointLeases checkpoint -> checkpoint(checkpoint, e.term());
-            case Command.Compact compact -> result(compactTo(compact.revision()));
+            case Command.Compact compact -> result(keys.compactTo(compact.revision()));
             case Command.OpenSession open -> {
                 sessions.open(e.index(), requester);
-                yield new WriteResult.Applied(revision);
+                yield new WriteResult.Applied(keys.revision());
             }
             case Command.SetAlarm alarm -> setAlarm(alarm);
             case AuthCommand change -> runAuth(e, change);
             case LimitCommand change -> result(limits.apply(change));
-            case FollowCommand change -> result(follow.apply(change, e.index(), e.term()));
+            case FollowCommand change -> result(follow.apply(change, e.index(), e.term(), this::space));
             case TimelineCommand change -> {
                 if (change instanceof TimelineCommand.ClearLosses) {
                     passLostRevisions();
                 }
                 setAncestry(ancestry.after(change, e.term()));
-                yield new WriteResult.Applied(revision);
+                yield new WriteResult.Applied(keys.revision());
             }
             case Command.Announce a -> throw new InvariantError("an announcement cannot have a request id");
         };
@@ -382,14 +360,14 @@ public final class KvStore {
 
     private boolean isRolledBack() {
         return format.level() >= FormatLevel.ROLLBACKS
-                && Ancestry.LostChanges.lastOpen(ancestry.losses(), follow.state(), revision) != null;
+                && Ancestry.LostChanges.lastOpen(ancestry.losses(), follow.state(), keys.revision()) != null;
     }
 
     /// A copy must keep the revisions of its source.
     private void passLostRevisions() {
         FollowState copy = follow.state();
         if (isRolledBack() && (copy == null || !copy.isReadOnly())) {
-            advanceTo(ancestry.losses().stream().mapToLong(Ancestry.LostChanges::lastRevision).reduce(revision, Math::max)
+            keys.advanceTo(ancestry.losses().stream().mapToLong(Ancestry.LostChanges::lastRevision).reduce(keys.revision(), Math::max)
                     + Ancestry.REVISION_STEP);
         }
     }
@@ -400,21 +378,21 @@ public final class KvStore {
             long added = AuthTable.addedBytes(command);
             StoreRefusal full = added == 0 ? null : space(view).checkLimits(added, 0);
             if (full != null) {
-                return new WriteResult.WriteRefused(revision, full);
+                return new WriteResult.WriteRefused(keys.revision(), full);
             }
         }
         AuthRefusal refusal = auth.apply(command);
         if (refusal != null) {
-            return new WriteResult.WriteRefused(revision, refusal);
+            return new WriteResult.WriteRefused(keys.revision(), refusal);
         }
         if (command instanceof AuthCommand.Login login) {
-            observer.loggedIn(e, login);
+            keys.observer().loggedIn(e, login);
         }
-        return new WriteResult.Applied(revision);
+        return new WriteResult.Applied(keys.revision());
     }
 
     private WriteResult result(@Nullable StoreRefusal refusal) {
-        return refusal == null ? new WriteResult.Applied(revision) : new WriteResult.WriteRefused(revision, refusal);
+        return refusal == null ? new WriteResult.Applied(keys.revision()) : new WriteResult.WriteRefused(keys.revision(), refusal);
     }
 
     private void readAlarms(View view) {
@@ -426,135 +404,92 @@ public final class KvStore {
     private WriteResult setAlarm(Command.SetAlarm change) {
         try (View view = versions.writerView()) {
             if (change.active() && !AlarmTable.accepts(view, change.alarm())) {
-                return new WriteResult.WriteRefused(revision, StoreRefusal.TOO_MANY_ALARMS);
+                return new WriteResult.WriteRefused(keys.revision(), StoreRefusal.TOO_MANY_ALARMS);
             }
         }
         AlarmTable.set(contents, change.alarm(), change.active());
         try (View view = versions.writerView()) {
             readAlarms(view);
         }
-        return new WriteResult.Applied(revision);
+        return new WriteResult.Applied(keys.revision());
     }
 
     private WriteResult write(Write write) {
         try (View view = versions.writerView()) {
-            long before = revision;
-            Evaluation evaluation = new Evaluation(view, before, compacted).limitReads(Evaluation.KEYS_READ_MAX).limitBytes(resultBytesLeft)
+            long before = keys.revision();
+            Evaluation evaluation = new Evaluation(view, before, keys.compacted()).limitReads(Evaluation.KEYS_READ_MAX)
+                    .limitBytes(resultBytesLeft)
                     .avoidDisk().atLevel(format.level());
             StoreRefusal refusal = evaluation.check(write);
             // a short put can keep a large value, so check the space before the values are copied
             refusal = refusal != null ? refusal : space(view).check(evaluation.keptBytes(), evaluation.keptBytes());
             if (refusal != null) {
-                return new WriteResult.WriteRefused(revision, refusal);
+                return new WriteResult.WriteRefused(keys.revision(), refusal);
             }
             WriteResult result = evaluation.run(write);
             resultBytesLeft = evaluation.bytesLeft();
             // before the store's own quota, which may raise an alarm for all clients
             Limit quota = limits.exceededBy(evaluation.changes(), view);
             if (quota != null) {
-                return new WriteResult.WriteRefused(revision, StoreRefusal.PREFIX_QUOTA, null, quota);
+                return new WriteResult.WriteRefused(keys.revision(), StoreRefusal.PREFIX_QUOTA, null, quota);
             }
             StoreRefusal noSpace = space(view).check(evaluation.changes());
             if (noSpace != null) {
-                return new WriteResult.WriteRefused(revision, noSpace);
+                return new WriteResult.WriteRefused(keys.revision(), noSpace);
             }
-            commit(evaluation.changes());
-            observer.written(evaluation.putCount(), evaluation.deleteCount());
-            return evaluation.isComplete() ? result : evaluation.deferred(revision, write);
+            keys.commit(evaluation.changes());
+            keys.observer().written(evaluation.putCount(), evaluation.deleteCount());
+            return evaluation.isComplete() ? result : evaluation.deferred(keys.revision(), write);
         }
     }
 
-    StoreSpace space(View view) {
+    private StoreSpace space(View view) {
         return new StoreSpace(view.usage(), format.level(), membership, hasSpaceAlarm);
-    }
-
-    /// Adds a part of a copied revision.
-    void commitCopied(long copied, List<StoreChange> changes) {
-        revision = copied;
-        changes.forEach(this::add);
-        int deletes = (int) changes.stream().filter(change -> change.after().isTombstone()).count();
-        observer.written(changes.size() - deletes, deletes);
-    }
-
-    private void commit(List<StoreChange> changes) {
-        if (!changes.isEmpty()) {
-            revision++;
-            for (StoreChange change : changes) {
-                add(change);
-            }
-        }
-    }
-
-    private void add(StoreChange change) {
-        contents.add(values.placed(change));
-        LeaseTable.update(contents, change);
-        grownBytes += change.grownBytes();
-        unaccountedChanges += Math.max(1, change.after().size() / BYTES_PER_CHANGE);
     }
 
     private WriteResult grant(Lease lease) {
         try (View view = versions.writerView()) {
             StoreRefusal noSpace = space(view).check(LeaseTable.row(lease).size(), 0);
             if (noSpace != null) {
-                return new WriteResult.WriteRefused(revision, noSpace);
+                return new WriteResult.WriteRefused(keys.revision(), noSpace);
             }
             if (LeaseTable.exists(view, lease.id())) {
-                return new WriteResult.WriteRefused(revision, StoreRefusal.LEASE_EXISTS);
+                return new WriteResult.WriteRefused(keys.revision(), StoreRefusal.LEASE_EXISTS);
             }
         }
-        putLease(lease);
-        observer.leaseGranted(lease);
-        return new WriteResult.Applied(revision);
-    }
-
-    /// Adds or replaces a lease.
-    void putLease(Lease lease) {
-        leaseCount += LeaseTable.get(contents, lease.id()) == null ? 1 : 0;
-        LeaseTable.grant(contents, lease);
-    }
-
-    /// Replaces a lease with one that has its whole time to live.
-    void restartLease(Lease lease) {
-        removeLease(lease.id());
-        putLease(lease);
-        observer.leaseEnded(lease.id());
-        observer.leaseGranted(lease);
-    }
-
-    /// Removes a lease that exists, but not its keys.
-    void removeLease(long lease) {
-        LeaseTable.remove(contents, lease);
-        leaseCount--;
+        keys.putLease(lease);
+        keys.observer().leaseGranted(lease);
+        return new WriteResult.Applied(keys.revision());
     }
 
     private WriteResult revoke(long lease, boolean hasExpired) {
         List<StoreChange> deletes = new ArrayList<>();
         try (View view = versions.writerView()) {
             if (!LeaseTable.exists(view, lease)) {
-                return new WriteResult.WriteRefused(revision, StoreRefusal.LEASE_NOT_FOUND);
+                return new WriteResult.WriteRefused(keys.revision(), StoreRefusal.LEASE_NOT_FOUND);
             }
             LeaseTable.keys(view, lease).forEach(key -> {
-                KeyVersion existing = view.get(key, revision);
+                KeyVersion existing = view.get(key, keys.revision());
                 if (existing != null) {
-                    deletes.add(new StoreChange(existing, KeyVersion.tombstone(existing.key(), revision + 1, deletes.size())));
+                    deletes.add(new StoreChange(existing, KeyVersion.tombstone(existing.key(), keys.revision() + 1, deletes.size())));
                 }
             });
-            commit(deletes);
-            observer.written(0, deletes.size());
+            keys.commit(deletes);
+            keys.observer().written(0, deletes.size());
         }
-        removeLease(lease);
+        keys.removeLease(lease);
         if (hasExpired) {
-            observer.leaseExpired(appliedIndex + 1, deletes.size(), deletes.isEmpty() ? null : deletes.getFirst().after().key());
+            keys.observer().leaseExpired(appliedIndex + 1, deletes.size(), deletes.isEmpty() ? null : deletes.getFirst().after().key());
         }
-        observer.leaseEnded(lease);
-        return new WriteResult.Applied(revision);
+        keys.observer().leaseEnded(lease);
+        return new WriteResult.Applied(keys.revision());
     }
 
     private WriteResult expire(Command.ExpireLease expire, long term) {
         try (View view = versions.writerView()) {
             Lease lease = LeaseTable.get(view, expire.id());
             if (lease == null || lease.grantIndex() != expire.grantIndex() || expire.term() != term) {
-                return new WriteResult.WriteRefused(revision, StoreRefusal.LEASE_NOT_FOUND);
+                return new WriteResult.WriteRefused(keys.revision(), StoreRefusal.LEASE_NOT_FOUND);
             }
         }
         return revoke(expire.id(), true);
@@ -562,36 +497,19 @@ public final class KvStore {
 
     private WriteResult checkpoint(Command.CheckpointLeases checkpoint, long term) {
         if (checkpoint.term() != term) {
-            return new WriteResult.WriteRefused(revision, StoreRefusal.LEASE_NOT_FOUND);
+            return new WriteResult.WriteRefused(keys.revision(), StoreRefusal.LEASE_NOT_FOUND);
         }
         LeaseCheckpoints.apply(contents, checkpoint);
-        return new WriteResult.Applied(revision);
+        return new WriteResult.Applied(keys.revision());
     }
 
     public void observe(StoreObserver newObserver) {
-        observer = newObserver;
+        keys.observe(newObserver);
     }
 
-    @Nullable
-    StoreRefusal compactTo(long to) {
-        if (to <= compacted || to > revision) {
-            return to > revision ? StoreRefusal.FUTURE_REVISION : StoreRefusal.COMPACTED;
-        }
-        compact(to);
-        return null;
-    }
-
-    /// Skips to a later revision, and compacts there.
-    void advanceTo(long later) {
-        compact(later);
-        revision = later;
-    }
-
-    private void compact(long to) {
+    private void announceCompaction(long to) {
         publish();
-        observer.compacting(view(), to);
-        compacted = to;
-        versions.compact(to, 0);
+        keys.observer().compacting(view(), to);
     }
 
     /// Whether there are compacted versions that were not dropped yet.
@@ -604,14 +522,13 @@ public final class KvStore {
     /// @param budget number of old versions to drop
     /// @return whether the compaction is complete
     public boolean continueCompaction(int budget) {
-        return versions.compact(compacted, budget);
+        return keys.continueCompaction(budget);
     }
 
     /// Continues a running compaction in proportion to the data written since the last call. The quota no longer counts compacted
     /// versions, so they would fill the heap if writes were faster than the compaction.
     public void compactAfterWrites() {
-        int changes = (int) Math.min(unaccountedChanges, CHANGES_PER_SLICE_MAX);
-        unaccountedChanges = continueCompaction(COMPACTION_FACTOR * changes) ? 0 : unaccountedChanges - changes;
+        keys.compactAfterWrites();
     }
 
     // members

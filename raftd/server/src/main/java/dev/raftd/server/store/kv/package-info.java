@@ -7,7 +7,7 @@
 ///         view.range(RangeQuery.of(KeyRange.prefix(key)).limit(100));
 ///     }
 ///
-///     Entry ── CommandCodec ──> Proposal{ProposalOrigin, RequestId, Command} ── KvStore ── Evaluation ──> result and changes ──> mvcc.Versions
+///     Entry ── CommandCodec ──> Proposal{ProposalOrigin, RequestId, Command} ── KvStore ── Evaluation ──> changes ── Keyspace ──> mvcc.Versions
 ///                                                                         │
 ///                                          StoreView <── publish, view ───┘ ── SnapshotEncoder ──> chunks ── SnapshotDecoder ──> KvStore
 ///
