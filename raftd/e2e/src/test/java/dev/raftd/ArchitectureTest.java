@@ -22,7 +22,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.elements.ClassesShouldConjunction;
 import dev.raftd.server.replica.Replica;
-import dev.raftd.server.replica.Requests;
+import dev.raftd.server.replica.requests.Requests;
 import dev.raftd.server.replica.watch.Watches;
 import dev.raftd.server.start.settings.Dialect;
 import dev.raftd.server.start.settings.Sources;

@@ -4,7 +4,7 @@ import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.base.reply.Result;
-import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.StoreView;
 import dev.raftd.server.store.kv.Write;
 

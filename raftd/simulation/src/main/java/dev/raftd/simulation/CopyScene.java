@@ -6,7 +6,7 @@ import static dev.raftd.simulation.RepairWorld.check;
 import dev.raftd.api.FollowStatus;
 import dev.raftd.server.base.reply.Reply;
 import dev.raftd.server.base.reply.Result;
-import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.AuthCommand;
 import dev.raftd.server.store.kv.AuthState;
 import dev.raftd.server.store.kv.Command;

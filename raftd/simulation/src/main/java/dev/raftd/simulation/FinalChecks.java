@@ -4,7 +4,7 @@ import dev.raftd.raft.BasicStatus;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.HardState;
 import dev.raftd.server.base.disk.Disk;
-import dev.raftd.server.replica.SnapshotFiles;
+import dev.raftd.server.replica.storage.SnapshotFiles;
 import dev.raftd.server.store.kv.KvStore;
 import dev.raftd.server.store.kv.StateMachine;
 import dev.raftd.server.store.kv.StoreView;

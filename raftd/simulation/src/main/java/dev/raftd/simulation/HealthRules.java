@@ -3,7 +3,7 @@ package dev.raftd.simulation;
 import dev.raftd.api.Evidence;
 import dev.raftd.server.base.disk.StorageException;
 import dev.raftd.server.base.reply.Result;
-import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.Command;
 import dev.raftd.server.store.kv.StoreAlarm;
 import dev.raftd.server.store.kv.StoreState;

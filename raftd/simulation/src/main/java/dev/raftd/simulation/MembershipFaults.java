@@ -5,7 +5,7 @@ import dev.raftd.api.MembersResponse;
 import dev.raftd.api.Outcome;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.server.base.reply.Result;
-import dev.raftd.server.replica.Bootstrap;
+import dev.raftd.server.replica.host.Bootstrap;
 import dev.raftd.server.store.members.MemberChange;
 import java.util.Map;
 import java.util.TreeMap;

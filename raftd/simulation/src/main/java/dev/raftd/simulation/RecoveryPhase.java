@@ -6,7 +6,7 @@ import dev.raftd.raft.BasicStatus;
 import dev.raftd.raft.LogState;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.server.base.reply.Result;
-import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.Command;
 import dev.raftd.server.store.kv.KeyRange;
 import dev.raftd.server.store.kv.KeyWrite;

@@ -7,7 +7,7 @@ import dev.raftd.api.Bytes;
 import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.lifecycle.repair.CopyStatus;
 import dev.raftd.server.lifecycle.repair.KeptCopies;
-import dev.raftd.server.replica.Requests;
+import dev.raftd.server.replica.requests.Requests;
 import dev.raftd.server.store.kv.AuthCommand;
 import dev.raftd.server.store.kv.AuthState;
 import dev.raftd.server.store.kv.KeyWrite;

@@ -6,7 +6,7 @@ import dev.raftd.server.lifecycle.incarnation.Occupant;
 import dev.raftd.server.lifecycle.repair.JoinRules;
 import dev.raftd.server.lifecycle.repair.RepairAnswer;
 import dev.raftd.server.lifecycle.repair.RepairRules;
-import dev.raftd.server.replica.ReplicaConfig;
+import dev.raftd.server.replica.host.ReplicaConfig;
 import dev.raftd.server.start.settings.Address;
 import dev.raftd.server.start.settings.DerivedIds;
 import dev.raftd.server.start.startup.StartPlan;

@@ -1,6 +1,6 @@
 package dev.raftd.simulation;
 
-import dev.raftd.server.replica.ReplicaConfig;
+import dev.raftd.server.replica.host.ReplicaConfig;
 import dev.raftd.server.store.log.LogConfig;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -4,7 +4,7 @@ import dev.raftd.server.lifecycle.incarnation.Occupant;
 import dev.raftd.server.lifecycle.incarnation.SenderRules;
 import dev.raftd.server.lifecycle.repair.PeerState;
 import dev.raftd.server.network.transport.PeerDirectory;
-import dev.raftd.server.replica.AddressKeeper;
+import dev.raftd.server.replica.guard.AddressKeeper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -17,7 +17,7 @@ import dev.raftd.server.lifecycle.repair.PeerState;
 import dev.raftd.server.lifecycle.repair.RepairAnswer;
 import dev.raftd.server.network.transport.CallingMember;
 import dev.raftd.server.network.transport.FanOut.PeerAnswer;
-import dev.raftd.server.replica.Bootstrap;
+import dev.raftd.server.replica.host.Bootstrap;
 import dev.raftd.server.start.process.ExitReason;
 import dev.raftd.server.start.settings.ClusterConfig;
 import dev.raftd.server.start.settings.DerivedIds;

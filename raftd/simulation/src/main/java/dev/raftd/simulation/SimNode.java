@@ -1,8 +1,8 @@
 package dev.raftd.simulation;
 
 import dev.raftd.server.base.disk.StorageException;
-import dev.raftd.server.replica.Bootstrap;
-import dev.raftd.server.replica.DiskStalledException;
+import dev.raftd.server.replica.host.Bootstrap;
+import dev.raftd.server.replica.host.DiskStalledException;
 import dev.raftd.simulation.disk.SimDisk;
 import org.jspecify.annotations.Nullable;
 

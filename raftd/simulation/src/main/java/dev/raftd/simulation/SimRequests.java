@@ -1,7 +1,7 @@
 package dev.raftd.simulation;
 
 import dev.raftd.server.base.reply.Result;
-import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.Command;
 import dev.raftd.server.store.kv.RequestId;
 import dev.raftd.server.store.kv.Requester;

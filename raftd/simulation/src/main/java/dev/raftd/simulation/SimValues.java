@@ -2,7 +2,7 @@ package dev.raftd.simulation;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
-import dev.raftd.server.replica.ReplicaConfig;
+import dev.raftd.server.replica.host.ReplicaConfig;
 import dev.raftd.server.store.kv.Compare;
 import dev.raftd.server.store.kv.KeyRange;
 import dev.raftd.server.store.kv.Operation;

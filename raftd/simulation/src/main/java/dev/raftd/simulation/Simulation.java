@@ -1,6 +1,6 @@
 package dev.raftd.simulation;
 
-import dev.raftd.server.replica.Bootstrap;
+import dev.raftd.server.replica.host.Bootstrap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -2,8 +2,8 @@ package dev.raftd.simulation;
 
 import dev.raftd.raftpb.Message;
 import dev.raftd.server.network.transport.MemoryPort;
-import dev.raftd.server.replica.SnapshotFiles;
-import dev.raftd.server.replica.Transport;
+import dev.raftd.server.replica.host.Transport;
+import dev.raftd.server.replica.storage.SnapshotFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;

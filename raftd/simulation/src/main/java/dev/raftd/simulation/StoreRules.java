@@ -6,7 +6,7 @@ import dev.raftd.api.WriteResponse;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
-import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.ApplyResult;
 import dev.raftd.server.store.kv.AuthState;
 import dev.raftd.server.store.kv.Command;

@@ -1,6 +1,6 @@
 package dev.raftd.simulation;
 
-import dev.raftd.server.replica.ReplicaConfig;
+import dev.raftd.server.replica.host.ReplicaConfig;
 import dev.raftd.server.store.kv.FormatLevel;
 import dev.raftd.simulation.SimulationResult.Violation;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.raftd.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
-import dev.raftd.server.replica.Bootstrap;
+import dev.raftd.server.replica.host.Bootstrap;
 import dev.raftd.server.store.kv.KeyWrite;
 import java.util.Set;
 import java.util.TreeMap;

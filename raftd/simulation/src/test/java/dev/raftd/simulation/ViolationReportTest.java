@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.InvariantError;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
-import dev.raftd.server.replica.Bootstrap;
+import dev.raftd.server.replica.host.Bootstrap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -17,6 +17,8 @@ import dev.raftd.server.insight.inspect.ProcessStalls;
 import dev.raftd.server.insight.inspect.ReadyRing;
 import dev.raftd.server.insight.inspect.Traffic;
 import dev.raftd.server.insight.journey.JourneyRecorder;
+import dev.raftd.server.replica.host.ReplicaConfig;
+import dev.raftd.server.replica.storage.SnapshotGate;
 import dev.raftd.server.store.kv.CommandText;
 import java.util.List;
 import java.util.function.LongSupplier;

@@ -3,6 +3,7 @@ package dev.raftd.server.replica;
 import dev.raftd.api.Evidence;
 import dev.raftd.raftpb.Message;
 import dev.raftd.server.insight.inspect.Traffic;
+import dev.raftd.server.replica.host.Transport;
 import java.util.List;
 import java.util.Map;
 

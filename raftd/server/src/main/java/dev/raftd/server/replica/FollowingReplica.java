@@ -3,6 +3,8 @@ package dev.raftd.server.replica;
 import dev.raftd.server.base.reply.Failure;
 import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.lifecycle.follow.CopyHost;
+import dev.raftd.server.replica.pending.CommandResult;
+import dev.raftd.server.replica.pending.KeyWriteReply;
 import dev.raftd.server.store.kv.FollowCommand;
 import dev.raftd.server.store.kv.Requester;
 import dev.raftd.server.store.kv.StoreState;

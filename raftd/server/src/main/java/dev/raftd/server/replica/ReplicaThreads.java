@@ -1,6 +1,9 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.condition.Effects;
+import dev.raftd.server.replica.host.DiskStalledException;
+import dev.raftd.server.replica.host.FatalHandler;
+import dev.raftd.server.replica.storage.LogWriter;
 import dev.raftd.server.store.log.SegmentedLog;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -26,7 +26,7 @@
 ///
 /// - *Snapshots are offered only where they help.* A follower ignores a snapshot whose configuration does not contain it. So the replica
 ///   withholds a snapshot taken before the member was added, and takes a new one.
-/// - *The replica shortens elections, not the core.* [LeaderFailover] and [LeaderTimeout] use only the inputs of `RawNode`, so the core
+/// - *The replica shortens elections, not the core.* `LeaderFailover` and `LeaderTimeout` use only the inputs of `RawNode`, so the core
 ///   behaves like etcd's, and recordings replay. Neither affects safety: no read or lease relies on a follower's promise not to vote.
 /// - *A single write takes no shortcut.* Without the messages that only announce a commit, followers would apply later. Without a log writer,
 ///   a slow disk would stop the heartbeats. Direct I/O would need native calls.

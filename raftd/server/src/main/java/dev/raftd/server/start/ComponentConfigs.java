@@ -9,7 +9,7 @@ import dev.raftd.server.lifecycle.follow.CopySettings;
 import dev.raftd.server.network.net.HttpConfig;
 import dev.raftd.server.network.transport.TransportConfig;
 import dev.raftd.server.protocol.etcd.HashKv;
-import dev.raftd.server.replica.ReplicaConfig;
+import dev.raftd.server.replica.host.ReplicaConfig;
 import dev.raftd.server.start.process.BuildVersion;
 import dev.raftd.server.start.process.CoreLogger;
 import dev.raftd.server.start.settings.Address;

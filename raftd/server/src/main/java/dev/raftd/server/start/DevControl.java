@@ -1,8 +1,8 @@
 package dev.raftd.server.start;
 
 import dev.raftd.api.DevProtocol;
-import dev.raftd.server.replica.InjectedFaults;
 import dev.raftd.server.replica.Replica;
+import dev.raftd.server.replica.loop.InjectedFaults;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;

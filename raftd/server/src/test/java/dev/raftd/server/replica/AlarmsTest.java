@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.api.Alarm;
 import dev.raftd.condition.MemberCondition;
 import dev.raftd.server.base.reply.Reply;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.Command;
 import dev.raftd.server.store.kv.StoreAlarm;
 import dev.raftd.server.store.kv.StoreView;
 import org.junit.jupiter.api.Test;
 
-class AlarmsTest {
+public class AlarmsTest {
     @Test
     void statusContainsTheAlarms() {
         TestCluster cluster = TestCluster.of(1, 1);
@@ -33,7 +34,7 @@ class AlarmsTest {
         cluster.until("the lease has expired", () -> leases(cluster) == 0);
     }
 
-    static void write(TestCluster cluster, Command command) {
+    public static void write(TestCluster cluster, Command command) {
         TestCluster.ok(cluster.ask((Reply<CommandResult> reply) -> cluster.replica(1).requests().write(command, null, reply)));
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.backup.BackupReader;
 import dev.raftd.backup.StoreTally;
+import dev.raftd.server.replica.storage.Backup;
 import dev.raftd.server.store.log.SimDisks;
 import org.junit.jupiter.api.Test;
 

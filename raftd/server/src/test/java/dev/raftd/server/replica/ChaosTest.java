@@ -7,6 +7,7 @@ import dev.raftd.api.Outcome;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.replica.TestCluster.PendingReply;
+import dev.raftd.server.replica.host.ReplicaConfig;
 import dev.raftd.server.store.kv.KeyWrite;
 import dev.raftd.server.store.kv.RequestId;
 import dev.raftd.server.store.kv.StoreView;

@@ -15,6 +15,8 @@ import dev.raftd.server.base.memory.Budgets;
 import dev.raftd.server.base.memory.MemoryPlan;
 import dev.raftd.server.base.reply.Reply;
 import dev.raftd.server.insight.inspect.Counters;
+import dev.raftd.server.replica.host.ReplicaConfig;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.Command;
 import dev.raftd.server.store.kv.RequestId;
 import dev.raftd.server.store.kv.StoreView;

@@ -17,6 +17,8 @@ import dev.raftd.server.base.disk.StorageException;
 import dev.raftd.server.base.reply.Reply;
 import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.replica.TestCluster.PendingReply;
+import dev.raftd.server.replica.host.DiskStalledException;
+import dev.raftd.server.replica.host.ReplicaConfig;
 import dev.raftd.server.store.kv.KeyWrite;
 import dev.raftd.server.store.kv.StoreView;
 import dev.raftd.server.store.log.SimDisks;

@@ -34,6 +34,7 @@ import dev.raftd.server.network.tls.TlsMetrics;
 import dev.raftd.server.network.tls.TlsSettings;
 import dev.raftd.server.network.tls.TlsSetupException;
 import dev.raftd.server.replica.TestCluster.PendingReply;
+import dev.raftd.server.replica.host.ReplicaConfig;
 import dev.raftd.server.store.log.SimDisks;
 import dev.raftd.tls.CertificateRequest;
 import io.prometheus.metrics.core.metrics.Gauge;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.WriteResponse;
+import dev.raftd.server.replica.host.ReplicaConfig;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.FormatLevel;
 import dev.raftd.server.store.kv.KeyRange;
 import dev.raftd.server.store.kv.Operation;

@@ -13,6 +13,7 @@ import dev.raftd.api.WriteResponse;
 import dev.raftd.journey.JourneyMerge;
 import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.insight.inspect.Inspection.EntrySelector;
+import dev.raftd.server.replica.host.ReplicaConfig;
 import dev.raftd.server.store.members.MemberChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -15,6 +15,7 @@ import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.base.disk.Disk;
 import dev.raftd.server.base.disk.RealDisk;
 import dev.raftd.server.base.reply.Result;
+import dev.raftd.server.replica.host.ReplicaConfig;
 import dev.raftd.server.store.kv.FormatLevel;
 import dev.raftd.server.store.kv.KeyWrite;
 import dev.raftd.server.store.kv.PlannedRole;

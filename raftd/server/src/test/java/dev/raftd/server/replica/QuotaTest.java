@@ -17,6 +17,8 @@ import dev.raftd.server.base.reply.Failure;
 import dev.raftd.server.base.reply.Reply;
 import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.insight.inspect.Alarms;
+import dev.raftd.server.replica.host.ReplicaConfig;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.Command;
 import dev.raftd.server.store.kv.KeyRange;
 import dev.raftd.server.store.kv.KeyWrite;

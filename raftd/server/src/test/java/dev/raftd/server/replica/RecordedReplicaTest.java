@@ -10,6 +10,7 @@ import dev.raftd.recording.RecordingException;
 import dev.raftd.recording.Replay;
 import dev.raftd.recording.SavedRing;
 import dev.raftd.server.replica.Replica.FlightRecording;
+import dev.raftd.server.replica.host.ReplicaConfig;
 import dev.raftd.server.store.kv.StoreView;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

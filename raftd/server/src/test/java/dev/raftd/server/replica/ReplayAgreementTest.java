@@ -33,6 +33,7 @@ import dev.raftd.server.lifecycle.restore.ArchiveReader;
 import dev.raftd.server.lifecycle.restore.ArchiveReplay;
 import dev.raftd.server.lifecycle.restore.RestoreTarget;
 import dev.raftd.server.lifecycle.restore.ScratchSpace;
+import dev.raftd.server.replica.host.NewerFormatException;
 import dev.raftd.server.start.command.Main;
 import dev.raftd.server.store.kv.CommandCodec;
 import dev.raftd.server.store.kv.Proposal;

@@ -14,10 +14,18 @@ import dev.raftd.server.base.reply.Reply;
 import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.insight.inspect.Inspector;
 import dev.raftd.server.replica.Replica.FlightRecording;
+import dev.raftd.server.replica.host.AuthListener;
+import dev.raftd.server.replica.host.Bootstrap;
+import dev.raftd.server.replica.host.ReplicaConfig;
+import dev.raftd.server.replica.host.ReplicaListeners;
+import dev.raftd.server.replica.host.StoreListener;
+import dev.raftd.server.replica.host.Transport;
 import dev.raftd.server.replica.membership.PeerProbe;
 import dev.raftd.server.replica.statecheck.HashRequest;
 import dev.raftd.server.replica.statecheck.HashResponse;
 import dev.raftd.server.replica.statecheck.StateCheck;
+import dev.raftd.server.replica.storage.LogWriter;
+import dev.raftd.server.replica.storage.SnapshotFiles;
 import dev.raftd.server.store.kv.KeyWrite;
 import dev.raftd.server.store.kv.StoreState;
 import dev.raftd.server.store.kv.StoreView;
@@ -46,9 +54,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster of replicas in one thread and in virtual time. It runs their loops, log writers, background tasks and the network.
-final class TestCluster {
-    static final long TICK_MILLIS = 100;
-    static final int ELECTION_TICKS = 10;
+public final class TestCluster {
+    public static final long TICK_MILLIS = 100;
+    public static final int ELECTION_TICKS = 10;
     private static final int TICKS_MAX = 1_000;
 
     /// A broken link, in one direction.
@@ -57,15 +65,15 @@ final class TestCluster {
     private record Delivery(long from, long to, Message message) {}
 
     /// A member with its disk, which survives restarts.
-    final class TestNode {
+    public final class TestNode {
         final long id;
-        Disk disk = SimDisks.fresh();
-        CrashRecovery.@Nullable Recovered recovered;
+        public Disk disk = SimDisks.fresh();
+        public CrashRecovery.@Nullable Recovered recovered;
         @Nullable
         Replica replica;
         @Nullable
         StateCheck check;
-        boolean diskStalled;
+        public boolean diskStalled;
         /// Whether the raft loop is blocked; all other threads continue.
         boolean loopBlocked;
         /// Whether the member was removed and may stop.
@@ -73,11 +81,11 @@ final class TestCluster {
         boolean isWriting;
         AuthListener auth = AuthListener.NONE;
         /// The format levels that the member has reported.
-        final List<Integer> levels = new ArrayList<>();
+        public final List<Integer> levels = new ArrayList<>();
         /// Takes effect at the next start.
         Budgets budgets;
         /// Takes effect at the next start.
-        ReplicaConfig.Features features = ReplicaConfig.Features.DEFAULT;
+        public ReplicaConfig.Features features = ReplicaConfig.Features.DEFAULT;
         /// Runs during the next sync.
         @Nullable
         Runnable duringSync;
@@ -86,7 +94,7 @@ final class TestCluster {
             this.id = id;
         }
 
-        Replica replica() {
+        public Replica replica() {
             if (replica == null) {
                 throw new IllegalStateException("member " + id + " is down");
             }
@@ -129,20 +137,20 @@ final class TestCluster {
         }
     }
 
-    final TreeMap<Long, TestNode> nodes = new TreeMap<>();
-    final List<Throwable> fatal = new ArrayList<>();
+    public final TreeMap<Long, TestNode> nodes = new TreeMap<>();
+    public final List<Throwable> fatal = new ArrayList<>();
     ReplicaConfig.ReplicaLimits limits = ReplicaConfig.ReplicaLimits.DEFAULT;
     /// Records nothing, so that only the log writer reads the clock.
     ReplicaConfig.JourneyConfig recording = new ReplicaConfig.JourneyConfig(0);
     ReplicaConfig.StoreLimits history = ReplicaConfig.StoreLimits.ALL;
-    Predicate<Message> drops = message -> false;
+    public Predicate<Message> drops = message -> false;
     Predicate<Message> repeats = message -> false;
     /// Messages that are delayed.
-    Predicate<Message> holds = message -> false;
+    public Predicate<Message> holds = message -> false;
     long clusterId = 42;
     PeerProbe probe = PeerProbe.NONE;
     /// What each transport reports about its connections.
-    List<Evidence.Link> links = List.of();
+    public List<Evidence.Link> links = List.of();
     FlightRecording flightRecording = FlightRecording.OFF;
     private final Random random;
     private final Map<Long, Map<Long, String>> members = new TreeMap<>();
@@ -157,16 +165,16 @@ final class TestCluster {
     private long nowNanos = 1;
     private long runs;
 
-    TestCluster(long seed) {
+    public TestCluster(long seed) {
         random = new Random(seed);
     }
 
     /// A new cluster of members 1 to `count`, with a leader.
-    static TestCluster of(int count, long seed) {
+    public static TestCluster of(int count, long seed) {
         return of(count, seed, ReplicaConfig.ReplicaLimits.DEFAULT);
     }
 
-    static TestCluster of(int count, long seed, ReplicaConfig.ReplicaLimits limits) {
+    public static TestCluster of(int count, long seed, ReplicaConfig.ReplicaLimits limits) {
         TestCluster cluster = new TestCluster(seed);
         cluster.limits = limits;
         cluster.bootstrap(count);
@@ -174,12 +182,12 @@ final class TestCluster {
     }
 
     /// Starts members 1 to `count` and waits for a leader.
-    void bootstrap(int count) {
+    public void bootstrap(int count) {
         found(count);
         leader();
     }
 
-    void found(int count) {
+    public void found(int count) {
         for (long id = 1; id <= count; id++) {
             founders.put(id, peerUrl(id));
         }
@@ -188,7 +196,7 @@ final class TestCluster {
         }
     }
 
-    static String peerUrl(long id) {
+    public static String peerUrl(long id) {
         return "http://peer" + id;
     }
 
@@ -197,17 +205,17 @@ final class TestCluster {
     }
 
     /// Adds a member whose disk already contains data.
-    void addNode(long id, Disk disk) {
+    public void addNode(long id, Disk disk) {
         nodes.computeIfAbsent(id, TestNode::new).disk = disk;
     }
 
     /// Starts or restarts a member. With an empty disk, it bootstraps the initial cluster.
-    Replica start(long id) {
+    public Replica start(long id) {
         return start(id, Bootstrap.founding(founders));
     }
 
     /// Starts a member that was added to a running cluster.
-    Replica join(long id) {
+    public Replica join(long id) {
         return start(id, Bootstrap.joining(members.get(leader())));
     }
 
@@ -270,7 +278,7 @@ final class TestCluster {
     }
 
     /// Cuts the power. Synced data survives, and a random part of the rest.
-    void kill(long id) {
+    public void kill(long id) {
         TestNode node = nodes.get(id);
         node.replica = null;
         node.disk = SimDisks.crash(node.disk, random.nextLong());
@@ -278,7 +286,7 @@ final class TestCluster {
     }
 
     /// Drops all messages between a member and the others.
-    void isolate(long id) {
+    public void isolate(long id) {
         for (long other : nodes.keySet()) {
             cut.add(new Link(id, other));
             cut.add(new Link(other, id));
@@ -286,7 +294,7 @@ final class TestCluster {
     }
 
     /// Drops the messages in one direction.
-    void cut(long from, long to) {
+    public void cut(long from, long to) {
         cut.add(new Link(from, to));
     }
 
@@ -299,15 +307,15 @@ final class TestCluster {
         paused.remove(id);
     }
 
-    void heal() {
+    public void heal() {
         cut.clear();
     }
 
-    Replica replica(long id) {
+    public Replica replica(long id) {
         return nodes.get(id).replica();
     }
 
-    StoreState store(long id) {
+    public StoreState store(long id) {
         return nodes.get(id).replica().view().store();
     }
 
@@ -318,7 +326,7 @@ final class TestCluster {
     // virtual time
 
     /// Runs everything that is due, without advancing the time.
-    void settle() {
+    public void settle() {
         for (int i = 0; i < 100_000; i++) {
             if (!step()) {
                 return;
@@ -393,7 +401,7 @@ final class TestCluster {
         }
     }
 
-    void tick(int ticks) {
+    public void tick(int ticks) {
         for (int i = 0; i < ticks; i++) {
             settle();
             nowNanos += TICK_MILLIS * 1_000_000;
@@ -415,7 +423,7 @@ final class TestCluster {
         }
     }
 
-    void until(String what, BooleanSupplier condition) {
+    public void until(String what, BooleanSupplier condition) {
         settle();
         for (int i = 0; i < TICKS_MAX; i++) {
             if (condition.getAsBoolean()) {
@@ -429,7 +437,7 @@ final class TestCluster {
     // requests
 
     /// Collects the evidence of all members at one instant. Stopped members refuse the connection, and paused ones do not respond.
-    ClusterEvidence survey(long index) {
+    public ClusterEvidence survey(long index) {
         List<Evidence> evidence = new ArrayList<>();
         List<SilentMember> silent = new ArrayList<>();
         for (TestNode node : nodes.values()) {
@@ -456,21 +464,21 @@ final class TestCluster {
     }
 
     /// Sends a request and waits for the response.
-    <T> Result<T> ask(Consumer<Reply<T>> request) {
+    public <T> Result<T> ask(Consumer<Reply<T>> request) {
         PendingReply<T> pending = begin(request);
         until("an answer", () -> pending.answer() != null);
         return pending.answer();
     }
 
     /// Sends a request without waiting.
-    static <T> PendingReply<T> begin(Consumer<Reply<T>> request) {
+    public static <T> PendingReply<T> begin(Consumer<Reply<T>> request) {
         PendingReply<T> pending = new PendingReply<>();
         request.accept(pending);
         return pending;
     }
 
     /// Keeps the response; a second one is an error.
-    static final class PendingReply<T> implements Reply<T> {
+    public static final class PendingReply<T> implements Reply<T> {
         private @Nullable Result<T> answer;
 
         @Override
@@ -481,48 +489,48 @@ final class TestCluster {
             answer = given;
         }
 
-        @Nullable
+        public @Nullable
         Result<T> answer() {
             return answer;
         }
     }
 
-    static <T> T ok(Result<T> answer) {
+    public static <T> T ok(Result<T> answer) {
         return switch (answer) {
             case Result.Ok<T> ok -> ok.value();
             case Result.Failed<T> failed -> throw new AssertionError(failed.failure());
         };
     }
 
-    static Failure failure(Result<?> answer) {
+    public static Failure failure(Result<?> answer) {
         return switch (answer) {
             case Result.Ok<?> ok -> throw new AssertionError(ok);
             case Result.Failed<?> failed -> failed.failure();
         };
     }
 
-    WriteResponse put(long at, String key, String value) {
+    public WriteResponse put(long at, String key, String value) {
         return ok(ask(reply -> replica(at).requests().write(put(key, value), null, reply)));
     }
 
-    static KeyWrite put(String key, String value) {
+    public static KeyWrite put(String key, String value) {
         return KeyWrite.put(Bytes.utf8(key), Bytes.utf8(value), KeyWrite.UNCONDITIONAL);
     }
 
     /// The value that a linearizable read through this member returns.
-    @Nullable
+    public @Nullable
     String get(long at, String key) {
         StoreView view = ok(this.<StoreView>ask(reply -> replica(at).requests().read(false, reply)));
         var kv = view.get(Bytes.utf8(key));
         return kv == null ? null : kv.value().toString();
     }
 
-    StatusResponse status(long at) {
+    public StatusResponse status(long at) {
         return ok(ask(replica(at).inspection()::status));
     }
 
     /// Waits for a leader that a majority of the running members follows, and returns it.
-    long leader() {
+    public long leader() {
         until("a leader", () -> currentLeader() != 0);
         return currentLeader();
     }
@@ -536,13 +544,13 @@ final class TestCluster {
                 .filter(id -> nodes.get(id).replica != null && nodes.get(id).replica().leader() == id).findFirst().orElse(0);
     }
 
-    long follower() {
+    public long follower() {
         long leader = leader();
         return nodes.values().stream().filter(p -> p.replica != null && p.id != leader).mapToLong(p -> p.id).findFirst().orElseThrow();
     }
 
     /// Waits until all members have applied the same index.
-    void converge() {
+    public void converge() {
         until("all members at the same index",
                 () -> nodes.values().stream().filter(p -> p.replica != null).map(p -> p.view().appliedIndex())
                         .distinct().count() == 1);

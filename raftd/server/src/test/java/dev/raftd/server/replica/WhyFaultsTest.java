@@ -17,6 +17,7 @@ import dev.raftd.recording.RecordingException;
 import dev.raftd.server.base.reply.Reply;
 import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.replica.TestCluster.PendingReply;
+import dev.raftd.server.replica.host.ReplicaConfig;
 import dev.raftd.server.store.kv.Command;
 import dev.raftd.server.store.kv.StoreAlarm;
 import dev.raftd.server.store.kv.StoreView;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.api.Bytes;
 import dev.raftd.server.base.reply.Reply;
 import dev.raftd.server.insight.inspect.Counters;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.KeyRange;
 import dev.raftd.server.store.kv.Operation;
 import dev.raftd.server.store.kv.Write;

@@ -3,7 +3,7 @@ package dev.raftd.server.access.gate;
 import dev.raftd.server.base.memory.Budget;
 import dev.raftd.server.network.net.LargeResponses;
 import dev.raftd.server.network.net.StreamedResponse;
-import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.LargeResult;
 import dev.raftd.server.store.kv.StoreView;
 import dev.raftd.server.store.kv.WriteResult;

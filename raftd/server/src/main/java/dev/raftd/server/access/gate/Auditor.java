@@ -7,7 +7,7 @@ import dev.raftd.server.access.audit.AuditLog;
 import dev.raftd.server.base.reply.Failure;
 import dev.raftd.server.base.reply.Reply;
 import dev.raftd.server.base.reply.Result;
-import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.AuthCommand;
 import dev.raftd.server.store.kv.Command;
 import dev.raftd.server.store.kv.CommandText;

@@ -7,7 +7,7 @@ import dev.raftd.server.base.memory.Budget;
 import dev.raftd.server.base.reply.Failure;
 import dev.raftd.server.base.reply.Uncaught;
 import dev.raftd.server.network.transport.ForwardingClient;
-import dev.raftd.server.replica.Requests;
+import dev.raftd.server.replica.requests.Requests;
 import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.List;

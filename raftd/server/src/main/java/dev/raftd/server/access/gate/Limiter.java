@@ -6,7 +6,7 @@ import dev.raftd.api.Outcome;
 import dev.raftd.server.base.reply.Failure;
 import dev.raftd.server.base.reply.Reply;
 import dev.raftd.server.base.reply.Result;
-import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.Command;
 import dev.raftd.server.store.kv.KeyRange;
 import dev.raftd.server.store.kv.Requirement;

@@ -13,7 +13,7 @@ import dev.raftd.server.base.reply.Reply;
 import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.network.net.LargeResponses;
 import dev.raftd.server.network.net.StreamedResponse;
-import dev.raftd.server.replica.KeyWriteReply;
+import dev.raftd.server.replica.pending.KeyWriteReply;
 import dev.raftd.server.store.kv.Operation;
 import dev.raftd.server.store.kv.OperationResult;
 import dev.raftd.server.store.kv.RangeQuery;

@@ -7,7 +7,7 @@ import dev.raftd.server.access.auth.LoginPool;
 import dev.raftd.server.access.auth.RecentPasswords;
 import dev.raftd.server.base.reply.Failure;
 import dev.raftd.server.base.reply.Reply;
-import dev.raftd.server.replica.AuthFailures;
+import dev.raftd.server.replica.pending.AuthFailures;
 import dev.raftd.server.store.kv.AuthRefusal;
 import dev.raftd.server.store.kv.AuthUser;
 import dev.raftd.server.store.kv.SecretHash;

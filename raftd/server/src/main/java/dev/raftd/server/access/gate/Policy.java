@@ -3,7 +3,7 @@ package dev.raftd.server.access.gate;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.server.access.gate.Credential.VerifiedUser;
 import dev.raftd.server.base.reply.Failure;
-import dev.raftd.server.replica.AuthFailures;
+import dev.raftd.server.replica.pending.AuthFailures;
 import dev.raftd.server.store.kv.AuthRefusal;
 import dev.raftd.server.store.kv.AuthRole;
 import dev.raftd.server.store.kv.AuthState;

@@ -5,7 +5,7 @@ import dev.raftd.api.MembersResponse;
 import dev.raftd.api.MembershipProof;
 import dev.raftd.server.access.auth.SimpleTokens;
 import dev.raftd.server.base.reply.Reply;
-import dev.raftd.server.replica.Requests;
+import dev.raftd.server.replica.requests.Requests;
 import dev.raftd.server.store.kv.AuthState;
 import dev.raftd.server.store.kv.AuthUser;
 import org.jspecify.annotations.Nullable;

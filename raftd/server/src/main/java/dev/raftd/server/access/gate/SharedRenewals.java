@@ -1,8 +1,8 @@
 package dev.raftd.server.access.gate;
 
 import dev.raftd.server.access.gate.RenewalCodec.Renewal;
-import dev.raftd.server.replica.PeerCalls;
-import dev.raftd.server.replica.WakeUpBatch;
+import dev.raftd.server.replica.host.WakeUpBatch;
+import dev.raftd.server.replica.requests.PeerCalls;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.raftd.server.access.gate;
 
 import dev.raftd.api.KeyValue;
 import dev.raftd.server.network.net.UnreadResponses;
-import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.OperationResult;
 import dev.raftd.server.store.kv.RangeResult;
 import dev.raftd.server.store.kv.Write;

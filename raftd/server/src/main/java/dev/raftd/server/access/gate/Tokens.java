@@ -9,7 +9,7 @@ import dev.raftd.server.access.gate.Credential.Proof;
 import dev.raftd.server.access.gate.Credential.VerifiedUser;
 import dev.raftd.server.base.reply.Failure;
 import dev.raftd.server.base.reply.Reply;
-import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.AuthCommand;
 import dev.raftd.server.store.kv.AuthState;
 import dev.raftd.server.store.kv.StoreView;

@@ -1,7 +1,7 @@
 package dev.raftd.server.network.net;
 
 import dev.raftd.server.base.reply.Uncaught;
-import dev.raftd.server.replica.WakeUpBatch;
+import dev.raftd.server.replica.host.WakeUpBatch;
 import dev.raftd.system.OperatingSystem;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;

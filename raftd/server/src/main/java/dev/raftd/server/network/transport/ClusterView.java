@@ -6,7 +6,7 @@ import dev.raftd.server.lifecycle.incarnation.OwnAddress;
 import dev.raftd.server.lifecycle.repair.MemberSite;
 import dev.raftd.server.lifecycle.repair.RepairAnswer;
 import dev.raftd.server.lifecycle.repair.RepairRequest;
-import dev.raftd.server.replica.LossClaims;
+import dev.raftd.server.replica.guard.LossClaims;
 import dev.raftd.server.replica.statecheck.HashRequest;
 import dev.raftd.server.replica.statecheck.HashResponse;
 import java.util.function.Consumer;

@@ -2,8 +2,8 @@ package dev.raftd.server.network.transport;
 
 import dev.raftd.server.lifecycle.incarnation.Incarnation;
 import dev.raftd.server.lifecycle.incarnation.OwnAddress;
-import dev.raftd.server.replica.AddressKeeper;
-import dev.raftd.server.replica.LossClaims;
+import dev.raftd.server.replica.guard.AddressKeeper;
+import dev.raftd.server.replica.guard.LossClaims;
 import org.jspecify.annotations.NullMarked;
 
 /// The part of a [ClusterView] that the [AddressKeeper] answers, in the daemon and in the simulation of starts.

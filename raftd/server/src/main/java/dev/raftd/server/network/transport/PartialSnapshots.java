@@ -1,7 +1,7 @@
 package dev.raftd.server.network.transport;
 
 import dev.raftd.raftpb.SnapshotMetadata;
-import dev.raftd.server.replica.Transport.Snapshots.Sink;
+import dev.raftd.server.replica.host.Transport.Snapshots.Sink;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

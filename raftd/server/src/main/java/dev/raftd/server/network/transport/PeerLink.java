@@ -6,7 +6,7 @@ import dev.raftd.server.base.reply.Uncaught;
 import dev.raftd.server.base.task.Backoff;
 import dev.raftd.server.insight.inspect.RecentValues;
 import dev.raftd.server.network.tls.HandshakeException;
-import dev.raftd.server.replica.WakeUpBatch;
+import dev.raftd.server.replica.host.WakeUpBatch;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;

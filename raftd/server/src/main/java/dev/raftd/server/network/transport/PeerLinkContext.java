@@ -1,8 +1,8 @@
 package dev.raftd.server.network.transport;
 
 import dev.raftd.server.network.transport.TransportConfig.TransportLimits;
-import dev.raftd.server.replica.Transport.MessageReceiver;
-import dev.raftd.server.replica.Transport.Snapshots;
+import dev.raftd.server.replica.host.Transport.MessageReceiver;
+import dev.raftd.server.replica.host.Transport.Snapshots;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.raftd.server.network.transport;
 import dev.raftd.MemberIds;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Problem;
-import dev.raftd.server.replica.LossClaims.Claim;
+import dev.raftd.server.replica.guard.LossClaims.Claim;
 import java.util.Locale;
 import java.util.stream.Stream;
 

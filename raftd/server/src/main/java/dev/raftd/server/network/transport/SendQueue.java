@@ -50,7 +50,7 @@ public final class SendQueue {
         return true;
     }
 
-    /// See [dev.raftd.server.replica.Transport#isBusy].
+    /// See [dev.raftd.server.replica.host.Transport#isBusy].
     public synchronized boolean isBusy() {
         return !accepting || bytes >= BUSY_BYTES || 2 * queue.size() >= messagesMax;
     }

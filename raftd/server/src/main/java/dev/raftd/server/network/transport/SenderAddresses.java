@@ -4,7 +4,7 @@ import dev.raftd.MemberIds;
 import dev.raftd.server.lifecycle.incarnation.KnownPeers;
 import dev.raftd.server.lifecycle.incarnation.Occupant;
 import dev.raftd.server.lifecycle.repair.PeerState;
-import dev.raftd.server.replica.AddressKeeper;
+import dev.raftd.server.replica.guard.AddressKeeper;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import dev.raftd.server.lifecycle.incarnation.KnownPeers;
 import dev.raftd.server.lifecycle.incarnation.KnownPeers.HandshakeVerdict;
 import dev.raftd.server.lifecycle.incarnation.SenderRules;
 import dev.raftd.server.network.transport.Handshake.HandshakeRefusal;
-import dev.raftd.server.replica.LossClaims.Claim;
+import dev.raftd.server.replica.guard.LossClaims.Claim;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;

@@ -4,7 +4,7 @@ import dev.raftd.api.Evidence;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.Snapshot;
 import dev.raftd.server.network.transport.TransportConfig.TransportLimits;
-import dev.raftd.server.replica.Transport.Snapshots;
+import dev.raftd.server.replica.host.Transport.Snapshots;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -19,7 +19,7 @@
 ///    `100 Continue` and the first frame is sent. A request is rejected if it is for another cluster or receiver, if the sender was
 ///    removed, or if a data directory was lost (see [dev.raftd.server.lifecycle.incarnation]).
 /// 2. A frame's length is validated before memory is allocated, its checksum before it is decoded, and the message's type, sender and
-///    fields before it is passed to [dev.raftd.server.replica.Transport.MessageReceiver#received]. The first invalid frame closes the
+///    fields before it is passed to [dev.raftd.server.replica.host.Transport.MessageReceiver#received]. The first invalid frame closes the
 ///    connection.
 /// 3. A sender's new stream replaces its previous one; further data on the old one is ignored. Repeated handshakes are rejected.
 /// 4. Queues, frames, connections, pending handshakes and running snapshot transfers are limited. Messages that exceed a limit are dropped

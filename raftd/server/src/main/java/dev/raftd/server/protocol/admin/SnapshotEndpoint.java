@@ -11,7 +11,7 @@ import dev.raftd.server.insight.inspect.Inspection;
 import dev.raftd.server.protocol.http.BadRequestException;
 import dev.raftd.server.protocol.http.ClientRequest;
 import dev.raftd.server.protocol.http.Exchange;
-import dev.raftd.server.replica.Backup;
+import dev.raftd.server.replica.storage.Backup;
 import java.util.concurrent.Executor;
 
 /// Serves snapshot and flight recording downloads.

@@ -1,6 +1,6 @@
 package dev.raftd.server.protocol.admin;
 
-import dev.raftd.server.replica.Backup;
+import dev.raftd.server.replica.storage.Backup;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.regex.Matcher;

@@ -2,7 +2,7 @@ package dev.raftd.server.protocol.admin;
 
 import dev.raftd.server.protocol.http.StreamOutput;
 import dev.raftd.server.protocol.http.Streaming;
-import dev.raftd.server.replica.Backup;
+import dev.raftd.server.replica.storage.Backup;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;

@@ -7,7 +7,7 @@ import dev.raftd.server.protocol.grpc.GrpcException;
 import dev.raftd.server.protocol.grpc.GrpcStatus;
 import dev.raftd.server.protocol.grpc.GrpcStatus.GrpcCode;
 import dev.raftd.server.protocol.grpc.TransientStatuses;
-import dev.raftd.server.replica.KeyWriteReply;
+import dev.raftd.server.replica.pending.KeyWriteReply;
 import dev.raftd.server.store.kv.StoreRefusal;
 
 /// etcd's errors. Clients recognise them by code and exact text.

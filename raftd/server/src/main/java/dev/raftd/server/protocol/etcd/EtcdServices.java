@@ -85,7 +85,7 @@ public final class EtcdServices {
         }
     }
 
-    /// Must be called before each compaction; see [dev.raftd.server.replica.ReplicaListeners].
+    /// Must be called before each compaction; see [dev.raftd.server.replica.host.ReplicaListeners].
     public void compacting(StoreView before, long revision) {
         compactionHash.compacting(before, revision);
     }

@@ -11,7 +11,7 @@ import dev.raftd.server.protocol.grpc.GrpcMethod;
 import dev.raftd.server.protocol.grpc.GrpcRoute;
 import dev.raftd.server.protocol.grpc.MessageOutput;
 import dev.raftd.server.protocol.grpc.PendingCall;
-import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.LargeResult;
 import dev.raftd.server.store.kv.OperationResult;
 import dev.raftd.server.store.kv.RangeResult;

@@ -16,7 +16,7 @@ import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.protocol.grpc.GrpcCall;
 import dev.raftd.server.protocol.grpc.GrpcException;
 import dev.raftd.server.protocol.grpc.GrpcStatus;
-import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.replica.watch.Watch;
 import dev.raftd.server.replica.watch.WatchEvent;
 import dev.raftd.server.replica.watch.WatchReceiver;

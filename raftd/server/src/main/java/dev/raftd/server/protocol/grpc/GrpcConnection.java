@@ -7,7 +7,7 @@ import dev.raftd.server.network.net.ListenerRole;
 import dev.raftd.server.network.net.RequestIntake;
 import dev.raftd.server.network.net.UnreadResponses;
 import dev.raftd.server.protocol.http.ServerContext;
-import dev.raftd.server.replica.WakeUpBatch;
+import dev.raftd.server.replica.host.WakeUpBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

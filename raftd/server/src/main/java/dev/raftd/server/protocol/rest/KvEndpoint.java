@@ -23,7 +23,7 @@ import dev.raftd.server.protocol.http.Exchange;
 import dev.raftd.server.protocol.http.JsonBodies;
 import dev.raftd.server.protocol.http.PercentDecoder;
 import dev.raftd.server.protocol.http.Query;
-import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.KeyRange;
 import dev.raftd.server.store.kv.KeyValueScan;
 import dev.raftd.server.store.kv.KeyWrite;

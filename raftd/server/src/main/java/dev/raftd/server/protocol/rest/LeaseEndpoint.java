@@ -19,8 +19,8 @@ import dev.raftd.server.protocol.http.ClientRequest;
 import dev.raftd.server.protocol.http.Exchange;
 import dev.raftd.server.protocol.http.JsonBodies;
 import dev.raftd.server.protocol.http.LeaderProxy;
-import dev.raftd.server.replica.CommandResult;
 import dev.raftd.server.replica.lease.LeaseClock.LeaseTime;
+import dev.raftd.server.replica.pending.CommandResult;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

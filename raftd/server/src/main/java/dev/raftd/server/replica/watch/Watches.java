@@ -3,7 +3,7 @@ package dev.raftd.server.replica.watch;
 import dev.raftd.Invariant;
 import dev.raftd.api.StatusResponse.WatchStatus;
 import dev.raftd.server.base.memory.Budget;
-import dev.raftd.server.replica.StoreListener;
+import dev.raftd.server.replica.host.StoreListener;
 import dev.raftd.server.store.kv.KeyRange;
 import dev.raftd.server.store.kv.StoreView;
 import dev.raftd.server.store.mvcc.KeyVersion;

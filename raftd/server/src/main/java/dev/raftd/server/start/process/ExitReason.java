@@ -9,10 +9,10 @@ import dev.raftd.server.base.exit.StateDiffersException;
 import dev.raftd.server.base.exit.UnavailableException;
 import dev.raftd.server.base.exit.UsageException;
 import dev.raftd.server.lifecycle.recover.RecoveryException;
-import dev.raftd.server.replica.DirectoryReturnedException;
-import dev.raftd.server.replica.DiskStalledException;
-import dev.raftd.server.replica.NewerFormatException;
-import dev.raftd.server.replica.UnreadableStoreException;
+import dev.raftd.server.replica.guard.DirectoryReturnedException;
+import dev.raftd.server.replica.host.DiskStalledException;
+import dev.raftd.server.replica.host.NewerFormatException;
+import dev.raftd.server.replica.storage.UnreadableStoreException;
 import java.util.Locale;
 
 /// The error message and exit status when the process cannot start or continue.

@@ -6,7 +6,7 @@ import dev.raftd.server.base.exit.ExitStatus;
 import dev.raftd.server.base.exit.LostDataException;
 import dev.raftd.server.network.transport.PeerDialer;
 import dev.raftd.server.network.transport.ProcessNotice;
-import dev.raftd.server.replica.FatalHandler;
+import dev.raftd.server.replica.host.FatalHandler;
 import dev.raftd.server.store.log.DataDir;
 import dev.raftd.server.store.log.Verdicts;
 import java.io.PrintWriter;

@@ -6,7 +6,7 @@ import static dev.raftd.server.start.settings.SettingTable.*;
 import dev.raftd.server.base.disk.RealDisk;
 import dev.raftd.server.base.exit.UsageException;
 import dev.raftd.server.base.memory.MemoryPlan;
-import dev.raftd.server.replica.ReplicaConfig;
+import dev.raftd.server.replica.host.ReplicaConfig;
 import dev.raftd.server.store.kv.FormatLevel;
 import java.math.BigInteger;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import dev.raftd.server.base.exit.LostDataException;
 import dev.raftd.server.base.exit.UnavailableException;
 import dev.raftd.server.base.exit.UsageException;
 import dev.raftd.server.lifecycle.recover.RecoveryException;
-import dev.raftd.server.replica.Bootstrap;
+import dev.raftd.server.replica.host.Bootstrap;
 import dev.raftd.server.start.settings.ClusterConfig;
 import dev.raftd.server.start.settings.DerivedIds;
 import dev.raftd.server.store.kv.FollowState;

@@ -10,7 +10,7 @@ import dev.raftd.server.lifecycle.archive.ArchiveFinding;
 import dev.raftd.server.lifecycle.recover.RecoveryException;
 import dev.raftd.server.lifecycle.repair.KeptCopies;
 import dev.raftd.server.lifecycle.repair.RepairNote;
-import dev.raftd.server.replica.Bootstrap;
+import dev.raftd.server.replica.host.Bootstrap;
 import dev.raftd.server.start.settings.ClusterConfig;
 import dev.raftd.server.start.startup.StartFacts.Progress;
 import dev.raftd.server.store.kv.StoreState;

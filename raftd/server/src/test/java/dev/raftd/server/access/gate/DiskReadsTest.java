@@ -2,7 +2,7 @@ package dev.raftd.server.access.gate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.server.replica.WakeUpBatch;
+import dev.raftd.server.replica.host.WakeUpBatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

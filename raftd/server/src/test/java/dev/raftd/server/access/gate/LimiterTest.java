@@ -10,7 +10,7 @@ import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
 import dev.raftd.server.base.reply.Failure;
 import dev.raftd.server.base.reply.Reply;
-import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.ApplyResult;
 import dev.raftd.server.store.kv.Command;
 import dev.raftd.server.store.kv.CommandCodec;

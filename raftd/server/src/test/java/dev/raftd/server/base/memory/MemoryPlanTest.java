@@ -2,7 +2,7 @@ package dev.raftd.server.base.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.server.replica.ReplicaConfig;
+import dev.raftd.server.replica.host.ReplicaConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

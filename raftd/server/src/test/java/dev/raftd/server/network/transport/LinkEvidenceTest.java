@@ -12,7 +12,7 @@ import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.raftpb.Snapshot;
 import dev.raftd.raftpb.SnapshotMetadata;
-import dev.raftd.server.replica.Transport.Snapshots;
+import dev.raftd.server.replica.host.Transport.Snapshots;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import java.io.IOException;
 import java.net.InetAddress;

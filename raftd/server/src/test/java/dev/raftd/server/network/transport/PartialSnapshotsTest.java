@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.network.transport.PartialSnapshots.Partial;
-import dev.raftd.server.replica.Transport.Snapshots.Sink;
+import dev.raftd.server.replica.host.Transport.Snapshots.Sink;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import dev.raftd.server.lifecycle.incarnation.IncarnationHistory;
 import dev.raftd.server.network.transport.TransportConfig.LinkLimits;
 import dev.raftd.server.network.transport.TransportConfig.SnapshotLimits;
 import dev.raftd.server.network.transport.TransportConfig.TransportLimits;
-import dev.raftd.server.replica.Transport.Snapshots;
+import dev.raftd.server.replica.host.Transport.Snapshots;
 import dev.raftd.server.store.kv.FormatLevel;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;

@@ -11,7 +11,7 @@ import dev.raftd.server.network.tls.PortTls;
 import dev.raftd.server.network.transport.TransportConfig.AdmissionLimits;
 import dev.raftd.server.network.transport.TransportConfig.LinkLimits;
 import dev.raftd.server.network.transport.TransportConfig.TransportLimits;
-import dev.raftd.server.replica.Transport;
+import dev.raftd.server.replica.host.Transport;
 import dev.raftd.server.replica.statecheck.HashRequest;
 import dev.raftd.server.replica.statecheck.HashResponse;
 import dev.raftd.server.replica.statecheck.HashRing;

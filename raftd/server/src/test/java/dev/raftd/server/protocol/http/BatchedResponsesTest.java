@@ -26,7 +26,7 @@ import dev.raftd.server.network.net.HttpConfig.Times;
 import dev.raftd.server.protocol.etcd.EtcdApi.KeyValue;
 import dev.raftd.server.protocol.grpc.GrpcMethod;
 import dev.raftd.server.protocol.http.RawHttp2Client.Frame;
-import dev.raftd.server.replica.WakeUpBatch;
+import dev.raftd.server.replica.host.WakeUpBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

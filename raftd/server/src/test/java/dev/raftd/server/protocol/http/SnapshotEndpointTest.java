@@ -3,8 +3,8 @@ package dev.raftd.server.protocol.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.raftpb.SnapshotMetadata;
-import dev.raftd.server.replica.Backup;
-import dev.raftd.server.replica.Transport;
+import dev.raftd.server.replica.host.Transport;
+import dev.raftd.server.replica.storage.Backup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

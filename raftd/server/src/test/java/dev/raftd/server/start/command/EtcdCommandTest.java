@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.raftd.server.base.disk.RealDisk;
 import dev.raftd.server.base.exit.UsageException;
 import dev.raftd.server.base.memory.MemoryPlan;
-import dev.raftd.server.replica.ReplicaConfig;
+import dev.raftd.server.replica.host.ReplicaConfig;
 import dev.raftd.server.start.settings.Address;
 import dev.raftd.server.start.settings.MemberConfig;
 import dev.raftd.server.start.startup.DirectoryChecks;

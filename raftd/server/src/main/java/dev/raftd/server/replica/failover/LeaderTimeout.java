@@ -1,0 +1,112 @@
+package dev.raftd.server.replica.failover;
+
+import dev.raftd.raft.RawNode;
+import dev.raftd.raftpb.ConfState;
+import dev.raftd.server.replica.host.ReplicaConfig;
+import dev.raftd.server.store.members.MemberView;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Decides how long a follower waits for a silent leader, and how long its clients wait for the next one.
+///
+/// The followers campaign in the order of their ids, the first one right after the election timeout. With the default timing, that is after
+/// 11, 13, 15... ticks. Later attempts have random timeouts, because the order has evidently not helped.
+///
+/// Confined to the raft loop, except for [#isElectionExpected].
+final class LeaderTimeout {
+    private static final int RANKS_PER_TIMEOUT = 5;
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final long self;
+    private final ReplicaConfig.ReplicaTiming timing;
+    private final RawNode raft;
+    private final LongUnaryOperator lastHeardTick;
+    /// The configuration for which the core's timeout was set; null if the core may have drawn a new timeout since.
+    private @Nullable ConfState rankedConf;
+    private long rankedTerm;
+    private int rankedTicks;
+    /// When the first attempt has certainly started.
+    private long redrawTick = NEVER;
+    private volatile long expectedUntilTick;
+
+    LeaderTimeout(long self, ReplicaConfig.ReplicaTiming timing, RawNode raft, LongUnaryOperator lastHeardTick) {
+        this.self = self;
+        this.timing = timing;
+        this.raft = raft;
+        this.lastHeardTick = lastHeardTick;
+    }
+
+    /// The number of voters among `peers` that campaign before `self`.
+    static int rank(long self, ConfState conf, Collection<Long> peers) {
+        int rank = 0;
+        for (long peer : peers) {
+            if (Long.compareUnsigned(peer, self) < 0 && (conf.voters().contains(peer) || conf.votersOutgoing().contains(peer))) {
+                rank++;
+            }
+        }
+        return rank;
+    }
+
+    /// Whether this member followed a leader less than two election timeouts ago. Any thread.
+    boolean isElectionExpected(long tick) {
+        return tick < expectedUntilTick;
+    }
+
+    /// Called when the core may have changed its role between two views.
+    void rankAgain() {
+        rankedConf = null;
+    }
+
+    /// Call it after each turn of the loop.
+    ///
+    /// @param mayLead false leaves the timeout to others, such as `Handover.avoidLeading`
+    void run(MemberView view, long tick, boolean mayLead) {
+        if (view.leader() == 0) {
+            rankAgain();
+            if (mayLead && tick >= redrawTick) {
+                redrawTick = NEVER;
+                raft.setRandomizedElectionTimeout(timing.electionTimeouts().next(timing.electionTicks()));
+            }
+        } else if (view.leader() == self) {
+            redrawTick = NEVER;
+            expectUntil(0);
+        } else {
+            long heardTick = lastHeardTick.applyAsLong(view.leader());
+            expectUntil(heardTick + 2L * timing.electionTicks());
+            if (mayLead) {
+                rankIfChanged(view);
+                redrawTick = heardTick + rankedTicks + 1;
+            }
+        }
+    }
+
+    private void expectUntil(long tick) {
+        if (expectedUntilTick != tick) {
+            expectedUntilTick = tick;
+        }
+    }
+
+    private void rankIfChanged(MemberView view) {
+        ConfState conf = view.conf();
+        if (conf.equals(rankedConf) && view.term() == rankedTerm) {
+            return;
+        }
+        rankedConf = conf;
+        rankedTerm = view.term();
+        Set<Long> followers = new HashSet<>(conf.voters());
+        followers.addAll(conf.votersOutgoing());
+        followers.remove(view.leader());
+        rankedTicks = timeoutTicks(timing.electionTicks(), rank(self, conf, followers));
+        raft.setRandomizedElectionTimeout(rankedTicks);
+    }
+
+    static int timeoutTicks(int electionTicks, int rank) {
+        // the members tick at different moments, so timeouts that are one tick apart can expire together
+        int stepTicks = Math.max(2, electionTicks / RANKS_PER_TIMEOUT);
+        // one more tick for the same reason: each member ignores requests until its own timeout has passed
+        return Math.min(electionTicks + 1 + rank * stepTicks, 2 * electionTicks - 1);
+    }
+}
