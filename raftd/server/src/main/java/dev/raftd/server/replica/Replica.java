@@ -115,7 +115,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         }
     }
 
-    public final ReplicaConfig config;
+    final ReplicaConfig config;
     private final long self;
     private final SegmentedLog log;
     private final LongSupplier nanoTime;

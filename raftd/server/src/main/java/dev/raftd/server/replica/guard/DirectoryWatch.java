@@ -81,6 +81,6 @@ public final class DirectoryWatch implements FatalHandler {
     }
 
     private static void withdraw(Replica replica, String loss) {
-        replica.conditions().raise(new MemberCondition.DirectoryLost(loss, replica.config.self().clientUrl()));
+        replica.conditions().raise(new MemberCondition.DirectoryLost(loss, replica.config().self().clientUrl()));
     }
 }
