@@ -9,7 +9,7 @@ import dev.raftd.api.Paths;
 import dev.raftd.api.RangeResponse;
 import dev.raftd.server.lifecycle.archive.ArchiveCatalog;
 import dev.raftd.server.lifecycle.archive.ArchiveTarget;
-import dev.raftd.server.lifecycle.archive.S3Credentials;
+import dev.raftd.server.lifecycle.archive.s3.S3Credentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

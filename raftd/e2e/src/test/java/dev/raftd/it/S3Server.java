@@ -1,9 +1,9 @@
 package dev.raftd.it;
 
 import dev.raftd.TestPorts;
-import dev.raftd.server.lifecycle.archive.S3Credentials;
-import dev.raftd.server.lifecycle.archive.S3Settings;
-import dev.raftd.server.lifecycle.archive.S3Target;
+import dev.raftd.server.lifecycle.archive.s3.S3Credentials;
+import dev.raftd.server.lifecycle.archive.s3.S3Settings;
+import dev.raftd.server.lifecycle.archive.s3.S3Target;
 import dev.raftd.tls.CertificateRequest;
 import dev.raftd.tls.Credentials;
 import dev.raftd.tls.Pem;

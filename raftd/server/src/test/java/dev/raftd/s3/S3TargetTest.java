@@ -9,10 +9,10 @@ import static dev.raftd.s3.S3Operation.START_UPLOAD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.raftd.server.lifecycle.archive.S3Credentials;
-import dev.raftd.server.lifecycle.archive.S3Settings;
-import dev.raftd.server.lifecycle.archive.S3Target;
-import dev.raftd.server.lifecycle.archive.S3Timing;
+import dev.raftd.server.lifecycle.archive.s3.S3Credentials;
+import dev.raftd.server.lifecycle.archive.s3.S3Settings;
+import dev.raftd.server.lifecycle.archive.s3.S3Target;
+import dev.raftd.server.lifecycle.archive.s3.S3Timing;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.server.lifecycle.archive.ArchiveTarget;
-import dev.raftd.server.lifecycle.archive.S3Credentials;
-import dev.raftd.server.lifecycle.archive.S3PodIdentity;
-import dev.raftd.server.lifecycle.archive.S3Target;
-import dev.raftd.server.lifecycle.archive.S3WebIdentity;
+import dev.raftd.server.lifecycle.archive.s3.S3Credentials;
+import dev.raftd.server.lifecycle.archive.s3.S3PodIdentity;
+import dev.raftd.server.lifecycle.archive.s3.S3Target;
+import dev.raftd.server.lifecycle.archive.s3.S3WebIdentity;
 import dev.raftd.server.start.settings.ArchiveAccess;
 import java.io.IOException;
 import java.nio.file.Files;

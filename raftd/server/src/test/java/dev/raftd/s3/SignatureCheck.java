@@ -4,7 +4,7 @@ import static dev.raftd.s3.S3Rejection.require;
 import static dev.raftd.s3.S3Reply.element;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.raftd.server.lifecycle.archive.S3Credentials;
+import dev.raftd.server.lifecycle.archive.s3.S3Credentials;
 import java.net.URLEncoder;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;

@@ -4,10 +4,10 @@ import static dev.raftd.s3.S3Rejection.require;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.raftd.server.lifecycle.archive.S3Credentials;
-import dev.raftd.server.lifecycle.archive.S3Settings;
-import dev.raftd.server.lifecycle.archive.S3Target;
-import dev.raftd.server.lifecycle.archive.S3Timing;
+import dev.raftd.server.lifecycle.archive.s3.S3Credentials;
+import dev.raftd.server.lifecycle.archive.s3.S3Settings;
+import dev.raftd.server.lifecycle.archive.s3.S3Target;
+import dev.raftd.server.lifecycle.archive.s3.S3Timing;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

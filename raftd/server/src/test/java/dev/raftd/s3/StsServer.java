@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.raftd.server.lifecycle.archive.S3Credentials;
-import dev.raftd.server.lifecycle.archive.S3WebIdentity;
+import dev.raftd.server.lifecycle.archive.s3.S3Credentials;
+import dev.raftd.server.lifecycle.archive.s3.S3WebIdentity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

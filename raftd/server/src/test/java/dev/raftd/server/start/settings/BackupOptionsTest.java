@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.server.base.exit.UsageException;
 import dev.raftd.server.lifecycle.archive.ArchiveSettings;
-import dev.raftd.server.lifecycle.archive.S3PodIdentity;
+import dev.raftd.server.lifecycle.archive.s3.S3PodIdentity;
 import io.minio.Http;
 import java.net.URI;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
-package dev.raftd.server.lifecycle.archive;
+package dev.raftd.server.lifecycle.archive.s3;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import dev.raftd.server.lifecycle.archive.S3TemporaryKeys.IssuedKeys;
+import dev.raftd.server.lifecycle.archive.s3.S3TemporaryKeys.IssuedKeys;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,8 @@
-package dev.raftd.server.lifecycle.archive;
+package dev.raftd.server.lifecycle.archive.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.raftd.server.lifecycle.archive.ArchiveTarget;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLDecoder;

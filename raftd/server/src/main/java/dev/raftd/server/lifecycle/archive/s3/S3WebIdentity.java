@@ -1,6 +1,6 @@
-package dev.raftd.server.lifecycle.archive;
+package dev.raftd.server.lifecycle.archive.s3;
 
-import dev.raftd.server.lifecycle.archive.S3TemporaryKeys.IssuedKeys;
+import dev.raftd.server.lifecycle.archive.s3.S3TemporaryKeys.IssuedKeys;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

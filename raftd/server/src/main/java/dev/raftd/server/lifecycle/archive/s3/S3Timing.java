@@ -1,4 +1,4 @@
-package dev.raftd.server.lifecycle.archive;
+package dev.raftd.server.lifecycle.archive.s3;
 
 import java.time.Duration;
 

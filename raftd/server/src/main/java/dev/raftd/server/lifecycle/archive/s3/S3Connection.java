@@ -1,4 +1,4 @@
-package dev.raftd.server.lifecycle.archive;
+package dev.raftd.server.lifecycle.archive.s3;
 
 import dev.raftd.server.base.reply.Uncaught;
 import dev.raftd.tls.ChainCheck;
