@@ -384,6 +384,12 @@
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
+            <!-- Only here: the goal resolves the fixtures of other modules, which 'mvn compile' does not build. -->
+            <id>announce</id><phase>initialize</phase><inherited>false</inherited>
+            <goals><goal>exec</goal></goals>
+            <configuration><executable>echo</executable><commandlineArgs>Building raftd and raftctl</commandlineArgs></configuration>
+          </execution>
+          <execution>
             <!-- Links the runtime on the processor that javac leaves idle. If that fails, the step 'assemble' of raftd/dist reports why. -->
             <id>prepare-distribution</id><phase>package</phase><inherited>false</inherited>
             <goals><goal>exec</goal></goals>
@@ -412,18 +418,6 @@
     <profile>
       <!-- The output of a program is visible with -q, unlike Maven's own. -->
       <id>progress</id>
-      <activation><file><exists>src/main/java</exists></file></activation>
-      <build><plugins><plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
-        <executions><execution>
-          <id>announce-compile</id><phase>initialize</phase>
-          <goals><goal>exec</goal></goals>
-          <configuration><executable>echo</executable><commandlineArgs>Building ${project.artifactId}</commandlineArgs></configuration>
-        </execution></executions>
-      </plugin></plugins></build>
-    </profile>
-    <profile>
-      <id>test-progress</id>
       <activation><file><exists>src/test/java</exists></file></activation>
       <build><plugins><plugin>
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>

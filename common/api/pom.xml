@@ -27,4 +27,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The daemon's benchmarks are compiled with its tests, which need the fixtures of this module. -->
+      <id>bench</id>
+      <activation><property><name>bench.raftd</name></property></activation>
+      <properties><maven.test.skip>false</maven.test.skip></properties>
+    </profile>
+  </profiles>
 </project>

@@ -5,7 +5,7 @@
 ///                          └ EtcdErrors: rejections and failures ─> etcd's codes and messages
 ///
 /// `new EtcdServices(…).services()` returns the gRPC methods by path. The client port serves them as gRPC and, through
-/// [dev.raftd.server.protocol.http.JsonGateway], as JSON.
+/// [dev.raftd.server.protocol.grpc.JsonGateway], as JSON.
 ///
 /// 1. Error codes and messages match etcd's, because clients compare them.
 /// 2. Requests are validated before they are proposed.

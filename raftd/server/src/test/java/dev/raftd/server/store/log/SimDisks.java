@@ -13,7 +13,7 @@ public final class SimDisks {
     static {
         // thousands of logs are opened, and each open is logged
         ((Logger) LoggerFactory.getLogger("dev.raftd.server.store.log")).setLevel(Level.OFF);
-        ((Logger) LoggerFactory.getLogger("dev.raftd.server.replica.Alarms")).setLevel(Level.OFF);
+        ((Logger) LoggerFactory.getLogger("dev.raftd.server.insight.inspect.Alarms")).setLevel(Level.OFF);
     }
 
     private SimDisks() {}

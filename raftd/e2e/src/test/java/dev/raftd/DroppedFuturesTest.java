@@ -1,4 +1,4 @@
-package dev.raftd.server.base.reply;
+package dev.raftd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +12,7 @@ import java.lang.classfile.instruction.LoadInstruction;
 import java.lang.classfile.instruction.StoreInstruction;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,14 +25,18 @@ import org.junit.jupiter.api.Test;
 final class DroppedFuturesTest {
     @Test
     void theDaemonDropsOnlyFuturesWhoseTasksReportTheirFailures() throws Exception {
-        Path classes = Path.of(Uncaught.class.getResource("Uncaught.class").toURI()).getParent().getParent();
+        List<Path> classes = new ArrayList<>();
+        for (String module : List.of("disk", "server", "simulation")) {
+            try (Stream<Path> files = Files.walk(Path.of(System.getProperty("top.dir"), "raftd", module, "target/classes"))) {
+                files.filter(each -> each.toString().endsWith(".class")).forEach(classes::add);
+            }
+        }
+        assertThat(classes).extracting(file -> file.getFileName().toString()).contains("RealDisk.class", "Raftd.class", "World.class");
         Set<String> dropping = new TreeSet<>();
-        try (Stream<Path> files = Files.walk(classes)) {
-            for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
-                for (MethodModel method : ClassFile.of().parse(file).methods()) {
-                    if (method.code().filter(DroppedFuturesTest::dropsFuture).isPresent()) {
-                        dropping.add(file.getFileName().toString().replace("class", method.methodName().stringValue()));
-                    }
+        for (Path file : classes) {
+            for (MethodModel method : ClassFile.of().parse(file).methods()) {
+                if (method.code().filter(DroppedFuturesTest::dropsFuture).isPresent()) {
+                    dropping.add(file.getFileName().toString().replace("class", method.methodName().stringValue()));
                 }
             }
         }
