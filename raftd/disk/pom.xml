@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>raftd-disk</artifactId>
-  <description>The daemon's only way to its files, with the real and the simulated disk</description>
+  <description>A member's only way to its data, with the real and the simulated disk</description>
 
   <!-- A module of its own, because the simulation needs the daemon, and the daemon's tests need the simulated disk. -->
   <dependencies>

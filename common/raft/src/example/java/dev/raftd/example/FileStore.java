@@ -36,6 +36,9 @@ final class FileStore {
         this.id = id;
         file = dir.toAbsolutePath().resolve("log");
         if (!Files.isDirectory(dir)) {
+            if (Files.exists(dir) || !Files.isDirectory(dir.toAbsolutePath().getParent())) {
+                throw new IOException("cannot create the directory " + dir + "; name a new directory inside an existing one");
+            }
             Files.createDirectory(dir);
         }
         syncDirectory(dir.resolve(".."));
