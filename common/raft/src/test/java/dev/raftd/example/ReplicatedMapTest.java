@@ -143,6 +143,7 @@ class ReplicatedMapTest {
     @Test
     void badArgumentsAreExplained() throws IOException, InterruptedException {
         startWith(1, 0, "4").assertStops("usage:");
+        startWith(1, 1, dir.resolve("missing/1").toString()).assertStops("inside an existing one");
         startWith(1, 2, "127.0.0.1").assertStops("is not an address");
         startWith(1, 2, arguments(1).get(3)).assertStops("the same address");
     }
