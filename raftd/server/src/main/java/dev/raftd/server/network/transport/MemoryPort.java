@@ -254,6 +254,7 @@ public final class MemoryPort {
         /// Called when the receiver notices that a stream of messages has ended.
         public void ended() {
             if (!stream.isSuperseded()) {
+                stream.ended();
                 receiver.streamEnded(stream.peer());
             }
         }
