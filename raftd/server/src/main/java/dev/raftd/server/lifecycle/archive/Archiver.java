@@ -4,6 +4,7 @@ import static dev.raftd.server.lifecycle.archive.ArchiveNames.hex;
 
 import dev.raftd.api.BackupStatus;
 import dev.raftd.api.BackupStatus.LostRevisions;
+import dev.raftd.server.base.disk.StorageException;
 import dev.raftd.server.base.task.Task;
 import dev.raftd.server.base.task.TaskFailure;
 import dev.raftd.server.lifecycle.archive.ArchiveSource.AppliedState;
@@ -295,9 +296,14 @@ public final class Archiver {
         } catch (IOException | RuntimeException e) {
             // a member that stops or loses its leadership fails the requests of the backup, which is not a fault
             if (!isClosed && source.leadingTerm() != 0) {
-                failure.failed(e);
+                failure.failed(e instanceof StorageException unreadable ? explained(unreadable) : e);
             }
         }
+    }
+
+    /// A fault of the member's own disk is no bug, although its exception is unchecked.
+    private static IOException explained(StorageException fault) {
+        return new IOException(fault.getMessage() + "; check this member's disk, and let another member lead", fault);
     }
 
     public void close() {

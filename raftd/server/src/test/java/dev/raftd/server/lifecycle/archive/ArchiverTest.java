@@ -3,6 +3,7 @@ package dev.raftd.server.lifecycle.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.BackupStatus;
+import dev.raftd.server.base.disk.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +60,21 @@ final class ArchiverTest extends ArchiverFixture {
         assertThat(runAfter(Duration.ofSeconds(61), archiver))
                 .isEqualTo(status(2, 2, 2, 61_000, "cannot read owner"));
         target.fails = _ -> false;
+        assertThat(run(archiver)).isEqualTo(status(4, 4, 0, 0, null));
+        assertThat(faults(leader)).isEmpty();
+    }
+
+    @Test
+    void unreadableLogShowsAsAFaultOfTheDiskAndNoEntryIsSkipped() throws Exception {
+        leader.put("a");
+        run(archiver);
+        leader.put("b", "c");
+        leader.onLogRead = () -> {
+            throw new StorageException(StorageException.StorageFault.CORRUPT, "1.wal is damaged", "Replace the member.");
+        };
+        archiver.writeChanges(false);
+        assertThat(archiver.status().problem()).isEqualTo("1.wal is damaged; check this member's disk, and let another member lead");
+        leader.onLogRead = () -> {};
         assertThat(run(archiver)).isEqualTo(status(4, 4, 0, 0, null));
         assertThat(faults(leader)).isEmpty();
     }

@@ -45,6 +45,7 @@ public final class FakeLeader implements ArchiveSource {
 
     private final MemoryStorage log = new MemoryStorage();
     final CommitHistory times = new CommitHistory(log::firstIndex);
+    Runnable onLogRead = () -> {};
     private final KvStore store = new KvStore();
     private final NavigableMap<Long, byte[]> snapshots = new TreeMap<>();
     private final InstantSource clock;
@@ -175,6 +176,7 @@ public final class FakeLeader implements ArchiveSource {
 
     @Override
     public Storage log() {
+        onLogRead.run();
         return log;
     }
 
