@@ -101,6 +101,11 @@ final class RepairVolume {
             copy++;
         }
         if (files.hasCopy(copy)) {
+            // the empty directory of a failed join must not displace the data that this repair has set aside
+            if (note.stage() != NoteStage.DAMAGED && files.releaseIfUnused()) {
+                write(new RepairNote(NoteStage.EMPTIED, note.clusterId(), note.formerId(), note.offeredId(), 0));
+                return;
+            }
             LOG.warn("deleting the data of an earlier repair in {}; the oldest copy stays in {}", files.copyPath(copy), files.copyPath(1));
             files.deleteCopy(copy);
         }

@@ -75,6 +75,34 @@ public final class RepairFiles {
         }
     }
 
+    /// Empties a directory on which no member has started and which stores nothing. It can be repeated after a crash.
+    ///
+    /// @return false if the directory may hold data; it is unchanged then
+    public boolean releaseIfUnused() {
+        try (Closeable _ = DataDir.lock(root)) {
+            if (DataDir.identityOf(root) == null || DataDirRewrite.has(root, DataDir.INCARNATION)) {
+                return false;
+            }
+            DataDir.requireNothingStored(root);
+            // the segment names its owner too, and would make the directory look damaged to the next one
+            Disk wal = root.directory(DataDir.WAL);
+            for (Disk.FileSize file : wal.list()) {
+                wal.delete(file.name());
+            }
+            wal.sync();
+            root.delete(DataDir.IDENTITY);
+            root.sync();
+            return true;
+        } catch (StorageException e) {
+            if (e.code() != StorageException.StorageFault.CORRUPT) {
+                throw e;
+            }
+            return false;
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot delete " + root.path(DataDir.IDENTITY));
+        }
+    }
+
     public void deleteCopy(int copy) {
         try (Closeable _ = DataDir.lock(root)) {
             Disk kept = root.directory(COPY + copy);

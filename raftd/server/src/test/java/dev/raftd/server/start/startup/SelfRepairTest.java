@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -323,6 +324,39 @@ class SelfRepairTest {
         }
         assertThat(disk.contents()).containsEntry("set-aside-1/wal/segment", new byte[]{1})
                 .containsEntry("set-aside-2/wal/segment", new byte[]{3}).doesNotContainKey("set-aside-3/wal/segment");
+    }
+
+    @Test
+    void theDirectoryOfAFailedJoinDisplacesNoCopy() throws IOException {
+        replaceAfterJoin(_ -> {});
+
+        assertThat(disk.contents()).containsEntry("set-aside-2/wal/segment", new byte[]{2});
+        try (DataDir dir = DataDir.open(disk, new Identity(77, CLUSTER))) {
+            assertThat(dir.isNew()).isTrue();
+            CrashRecovery.open(dir, new LogConfig(4096, 1 << 20, 0, 0, 0)).log().close();
+        }
+    }
+
+    @Test
+    void theDirectoryOfAMemberThatHasStartedIsSetAside() throws IOException {
+        replaceAfterJoin(dir -> dir.start(1, 1));
+
+        assertThat(disk.contents()).containsKey("set-aside-2/incarnation").doesNotContainKey("set-aside-2/wal/segment");
+    }
+
+    /// Fills both copies, and creates a directory for an id that the leader then replaces.
+    private void replaceAfterJoin(Consumer<DataDir> use) throws IOException {
+        for (byte copy = 1; copy <= 2; copy++) {
+            storeDamagedData();
+            disk.subdirectory("wal").replace("segment", new byte[]{copy});
+            replace();
+        }
+        try (DataDir dir = DataDir.open(disk, new Identity(76, CLUSTER))) {
+            CrashRecovery.open(dir, new LogConfig(4096, 1 << 20, 0, 0, 0)).log().close();
+            use.accept(dir);
+        }
+        repair.store(new RepairNote(RepairNote.NoteStage.ROLLED_BACK, CLUSTER, 76));
+        replace();
     }
 
     @Test
