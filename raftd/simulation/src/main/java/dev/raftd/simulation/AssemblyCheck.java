@@ -16,16 +16,18 @@ final class AssemblyCheck {
     private static final int FLIPS_MAX = 12;
 
     private final World world;
+    private final Rules rules;
     private final List<SimDisk> disks;
     /// The index that the assembled log must reach; 0 if a disk has already lost data.
     private final long promised;
 
-    AssemblyCheck(World world) {
+    AssemblyCheck(World world, Rules rules) {
+        this.rules = rules;
         this.world = world;
         disks = world.nodes.values().stream().map(node -> node.disk().copy()).filter(disk -> DataDir.identityUnlessDamaged(disk) != null)
                 .toList();
         boolean isWhole = world.nodes.values().stream().noneMatch(node -> node.isDamaged() || node.hasLostData());
-        promised = isWhole ? world.rules.stores.acknowledged() : 0;
+        promised = isWhole ? rules.stores.acknowledged() : 0;
     }
 
     /// Call it at the end of the run, when the fate of the entries is known.
@@ -45,8 +47,8 @@ final class AssemblyCheck {
             LogAssembly.AssembledStore result = assembly.replay();
             long index = result.metadata().index();
             world.check(flips > 0 || index >= promised, Rule.ASSEMBLY, "the log ends at %d, but %d was acknowledged", index, promised);
-            if (world.rules.logs.committed().term(index) == result.metadata().term()) {
-                world.check(!world.rules.stores.differs(result.store()), Rule.ASSEMBLY, "the store at index %d is wrong", index);
+            if (rules.logs.committed().term(index) == result.metadata().term()) {
+                world.check(!rules.stores.differs(result.store()), Rule.ASSEMBLY, "the store at index %d is wrong", index);
             }
         } catch (RecoveryException | IOException e) {
             world.violated(Rule.ASSEMBLY, String.valueOf(e.getMessage()));

@@ -1,7 +1,7 @@
 package dev.raftd.simulation;
 
-import static dev.raftd.simulation.RepairWorld.SECOND;
-import static dev.raftd.simulation.RepairWorld.check;
+import static dev.raftd.simulation.BrokenInvariant.check;
+import static dev.raftd.simulation.RunParameters.SECOND;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.WriteResponse;
@@ -24,18 +24,20 @@ final class BackupClients {
     long seenRevision;
     long acknowledgedWrites;
     long servedReads;
-    private final RepairWorld world;
+    private final Deployment cluster;
+    private final World world;
     private final SeededRandom random;
     private long writes;
 
-    BackupClients(RepairWorld world) {
-        this.world = world;
+    BackupClients(Deployment cluster) {
+        this.cluster = cluster;
+        world = cluster.world;
         random = world.random.fork("clients");
     }
 
     /// The rollbacks in a member's store that no operator has accepted, or passed with a restore.
-    static List<LostChanges> openLosses(RepairMember member) {
-        return member.turns.store().ancestry().losses().stream().filter(loss -> !loss.isPassed()).toList();
+    static List<LostChanges> openLosses(SimProcess member) {
+        return member.turns().store().ancestry().losses().stream().filter(loss -> !loss.isPassed()).toList();
     }
 
     long answers() {
@@ -44,22 +46,22 @@ final class BackupClients {
 
     void run() {
         // a member opens its client port after the replay of its log
-        List<RepairMember> serving = world.running().stream().filter(member -> member.replica.recovered().isDone()).toList();
+        List<SimProcess> serving = cluster.running().stream().filter(member -> member.replica().recovered().isDone()).toList();
         if (!serving.isEmpty()) {
-            RepairMember member = random.pick(serving);
+            SimProcess member = random.pick(serving);
             write(member);
             if (random.percent(READ_PERCENT)) {
                 read(member);
             }
-            member.machine.run(member::work);
+            member.wakeLoop();
         }
         world.events.after(random.between(1, random.percent(2) ? 10 * SECOND : SECOND / 2), this::run);
     }
 
-    private void write(RepairMember member) {
+    private void write(SimProcess member) {
         List<LostChanges> known = openLosses(member);
         Bytes key = Bytes.utf8("key-" + writes++);
-        member.replica.requests().write(KeyWrite.put(key, key, KeyWrite.UNCONDITIONAL), null, result -> {
+        member.replica().requests().write(KeyWrite.put(key, key, KeyWrite.UNCONDITIONAL), null, result -> {
             if (result instanceof Result.Ok<WriteResponse>(WriteResponse response)) {
                 acknowledgedWrites++;
                 seenRevision = Math.max(seenRevision, response.revision());
@@ -71,11 +73,11 @@ final class BackupClients {
     }
 
     /// Asks the replica as the gate does before it answers a linearizable read.
-    private void read(RepairMember member) {
-        member.replica.requests().read(false, result -> {
+    private void read(SimProcess member) {
+        member.replica().requests().read(false, result -> {
             if (result instanceof Result.Ok<StoreView>(StoreView view)) {
                 try (view) {
-                    if (member.replica.requests().outdatedReason() != null) {
+                    if (member.replica().requests().outdatedReason() != null) {
                         world.coverage.hit("read refused after a rollback");
                         return;
                     }
@@ -87,14 +89,14 @@ final class BackupClients {
         });
     }
 
-    private static void requireAccepted(RepairMember member, List<LostChanges> known, String service) {
-        check(Collections.disjoint(known, openLosses(member)), "REFUSES", member.machine.name + " " + service + ", but lacks " + known);
+    private static void requireAccepted(SimProcess member, List<LostChanges> known, String service) {
+        check(Collections.disjoint(known, openLosses(member)), "REFUSES", member.node().name() + " " + service + ", but lacks " + known);
     }
 
     /// A watch that resumes after an earlier revision must find it compacted.
-    static void requireBeyond(long earlierRevision, RepairMember member) {
-        StoreState store = member.turns.store();
+    static void requireBeyond(long earlierRevision, SimProcess member) {
+        StoreState store = member.turns().store();
         check(Math.min(store.revision(), store.position().compacted()) > earlierRevision + 1, "NEW_REVISIONS",
-                "clients have seen revision " + earlierRevision + ", but " + member.machine.name + " continues at " + store.position());
+                "clients have seen revision " + earlierRevision + ", but " + member.node().name() + " continues at " + store.position());
     }
 }

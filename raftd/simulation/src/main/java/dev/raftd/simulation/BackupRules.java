@@ -1,6 +1,6 @@
 package dev.raftd.simulation;
 
-import static dev.raftd.simulation.RepairWorld.check;
+import static dev.raftd.simulation.BrokenInvariant.check;
 
 import dev.raftd.api.ArchiveReport;
 import dev.raftd.api.ArchiveReport.ArchiveProblem;
@@ -70,7 +70,7 @@ final class BackupRules {
     /// @param millis when the store was first in this state
     private record Moment(String timeline, long index, long millis, Set<Bytes> keys) {}
 
-    private final RepairWorld world;
+    private final World world;
     private final SimBackup backup;
     /// Has no faults, and takes no time.
     private final SimTarget files;
@@ -80,7 +80,7 @@ final class BackupRules {
     /// When the target last had the cluster's whole past.
     private long wholeMillis;
 
-    BackupRules(RepairWorld world, SimBackup backup) {
+    BackupRules(World world, SimBackup backup) {
         this.world = world;
         this.backup = backup;
         files = new SimTarget(world, backup.files, () -> SimTarget.TargetFault.NONE, _ -> {});
@@ -111,7 +111,7 @@ final class BackupRules {
             }
             listed.forEach(moment -> checkKept(moment, report, ends));
         } catch (RecoveryException e) {
-            throw new RepairWorld.BrokenInvariant("EXACT_RESTORE", String.valueOf(e.getMessage()));
+            throw new BrokenInvariant("EXACT_RESTORE", String.valueOf(e.getMessage()));
         }
     }
 
@@ -194,16 +194,16 @@ final class BackupRules {
     /// Runs `why --check` if the target has lacked a part of the cluster's past for long enough.
     ///
     /// @param timeline the one that the target must hold
-    void checkDiagnosis(RepairMember leader, long timeline) {
+    void checkDiagnosis(SimProcess leader, long timeline) {
         if (!lacksPast(timeline)) {
             wholeMillis = nowMillis();
         } else if (nowMillis() - wholeMillis > NOTICE_MILLIS) {
-            leader.replica.inspection().why(0, result -> {
+            leader.replica().inspection().why(0, result -> {
                 if (result instanceof Result.Ok<Evidence>(Evidence evidence)) {
                     world.events.after(0, () -> checkNotOk(evidence, timeline));
                 }
             });
-            leader.machine.run(leader::work);
+            leader.wakeLoop();
         }
     }
 
@@ -241,24 +241,24 @@ final class BackupRules {
     }
 
     /// Does what `raftctl backup accept` does.
-    void accept(RepairMember member) {
+    void accept(SimProcess member) {
         try {
-            check(!new MissingPast(files, member.backup().source()).accept().isEmpty(), "BACKUP_RESUMES", "there is nothing to accept");
+            check(!new MissingPast(files, FullDaemon.backup(member).source()).accept().isEmpty(), "BACKUP_RESUMES", "there is nothing to accept");
             TimelineTree tree = TimelineTree.find(files);
             for (ArchivedTimeline each : tree == null ? List.<ArchivedTimeline>of() : tree.timelines()) {
                 ArchiveCatalog.read(each.filesIn(files)).gaps().forEach(gap -> acceptedGaps.add(gap.firstIndex()));
             }
         } catch (IOException e) {
-            throw new RepairWorld.BrokenInvariant("BACKUP_RESUMES", String.valueOf(e.getMessage()));
+            throw new BrokenInvariant("BACKUP_RESUMES", String.valueOf(e.getMessage()));
         }
     }
 
     /// Does what `raftctl backup take-over` does.
-    void takeOver(RepairMember member) {
+    void takeOver(SimProcess member) {
         try {
-            check(Takeover.record(files, member.backup().source(), nowMillis()), "ONE_WRITER", "there is nothing to take over");
+            check(Takeover.record(files, FullDaemon.backup(member).source(), nowMillis()), "ONE_WRITER", "there is nothing to take over");
         } catch (IOException e) {
-            throw new RepairWorld.BrokenInvariant("ONE_WRITER", String.valueOf(e.getMessage()));
+            throw new BrokenInvariant("ONE_WRITER", String.valueOf(e.getMessage()));
         }
     }
 
@@ -298,19 +298,19 @@ final class BackupRules {
             List<RestorableRange> ranges = ArchiveCatalog.read(found.filesIn(files)).ranges();
             return ranges.isEmpty() ? StorePoint.ORIGIN : new StorePoint(ranges.getLast().lastIndex(), ranges.getLast().lastRevision());
         } catch (IOException e) {
-            throw new RepairWorld.BrokenInvariant("TRUE_STATUS", String.valueOf(e.getMessage()));
+            throw new BrokenInvariant("TRUE_STATUS", String.valueOf(e.getMessage()));
         }
     }
 
     /// Reads an earlier revision as `raftctl revert` does. That may fail, but must never return the keys of another history.
-    void checkRevert(RepairMember member) {
-        ArchivedReplica source = member.backup().source();
+    void checkRevert(SimProcess member) {
+        ArchivedReplica source = FullDaemon.backup(member).source();
         MemberArchive archive = new MemberArchive(backup.target,
                 new MemberArchive.ReadingMember(source, new SimDisk(), new SpareStore(Long.MAX_VALUE)), Duration.ZERO);
         AppliedState now = source.applied();
         long revision = Math.max(1, now.revision() - world.random.scaled(1, 200));
-        Set<Bytes> expected = keys(member.turns.openStore(), revision);
-        backup.fibers.start(member.machine, () -> {
+        Set<Bytes> expected = keys(member.turns().openStore(), revision);
+        world.fibers.start(member, () -> {
             Set<Bytes> read = new TreeSet<>();
             try {
                 archive.keys(Bytes.EMPTY, revision, new ClusterPosition(now.index(), now.revision(), now.hash(), 0), _ -> {},

@@ -1,7 +1,7 @@
 package dev.raftd.simulation;
 
-import static dev.raftd.simulation.RepairWorld.SECOND;
-import static dev.raftd.simulation.RepairWorld.check;
+import static dev.raftd.simulation.BrokenInvariant.check;
+import static dev.raftd.simulation.RunParameters.SECOND;
 
 import dev.raftd.api.ArchiveReport;
 import dev.raftd.api.ArchiveReport.ArchiveProblem;
@@ -66,7 +66,8 @@ public final class BackupSimulation {
     /// The volumes of all machines at one moment.
     private record VolumeCopies(long clusterId, List<SimDisk> disks, Ancestry ancestry, Map<Long, Long> reachedMillis) {}
 
-    private final RepairWorld world;
+    private final Deployment cluster;
+    private final World world;
     private final SimBackup backup;
     private final BackupRules rules;
     private final BackupClients clients;
@@ -83,27 +84,24 @@ public final class BackupSimulation {
     /// Whether the machines stand in for a second cluster, to which the promises of the first do not apply.
     private boolean isStaging;
 
-    private BackupSimulation(RepairWorld world) {
-        this.world = world;
-        backup = new SimBackup(world);
-        world.backup = backup;
+    private BackupSimulation(Deployment cluster) {
+        this.cluster = cluster;
+        world = cluster.world;
+        backup = new SimBackup(cluster);
+        cluster.backup = backup;
         rules = new BackupRules(world, backup);
-        clients = new BackupClients(world);
+        clients = new BackupClients(cluster);
         random = world.random.fork("episodes");
     }
 
     public static SimulationResult run(long seed) {
-        SimulationLogging.disable();
-        RepairWorld world = new RepairWorld(seed, List.of(3), 2 << 10);
-        BackupSimulation simulation = new BackupSimulation(world);
-        try (SimFibers _ = simulation.backup.fibers) {
-            return world.run(simulation::play);
-        }
+        BackupSimulation simulation = new BackupSimulation(new Deployment(seed, List.of(3), 2 << 10));
+        return simulation.world.run(simulation::play);
     }
 
     private void play() {
         // like a cluster with --max-format-level, until its first disaster is over
-        world.levelMax = random.percent(25) ? FormatLevel.WRITTEN_MIN : FormatLevel.NEWEST;
+        cluster.levelMax = random.percent(25) ? FormatLevel.WRITTEN_MIN : FormatLevel.NEWEST;
         clients.run();
         awaitBackup();
         copyVolumes();
@@ -171,7 +169,7 @@ public final class BackupSimulation {
 
     private void returnAfterStaging(VolumeCopies production) {
         recover();
-        long timeline = leaders().findFirst().orElseThrow().backup().source().ancestry().tenures().getLast().timeline();
+        long timeline = FullDaemon.backup(leaders().findFirst().orElseThrow()).source().ancestry().tenures().getLast().timeline();
         VolumeCopies staging = stopAndCopy();
         IdleWriter running = new IdleWriter(world, backup, timeline);
         running.run();
@@ -187,15 +185,15 @@ public final class BackupSimulation {
         backup.site = "";
         attach(production);
         endFaults();
-        await("ONE_WRITER", () -> leaders().anyMatch(leader -> leader.backup().archiver().status().timeline() != null));
+        await("ONE_WRITER", () -> leaders().anyMatch(leader -> FullDaemon.backup(leader).archiver().status().timeline() != null));
         settle();
-        check(leaders().allMatch(leader -> leader.backup().source().ancestry().losses().equals(production.ancestry.losses())), "ALARM",
+        check(leaders().allMatch(leader -> FullDaemon.backup(leader).source().ancestry().losses().equals(production.ancestry.losses())), "ALARM",
                 "the writes of a second cluster count as a rollback");
     }
 
     private void awaitExclusion() {
         endFaults();
-        await("ONE_WRITER", () -> world.isWhole() && leaders().map(leader -> leader.backup().archiver().status())
+        await("ONE_WRITER", () -> cluster.isWhole() && leaders().map(leader -> FullDaemon.backup(leader).archiver().status())
                 .anyMatch(status -> status.contested() && status.needsAttention() && status.timeline() == null));
         world.coverage.hit("second cluster stays out");
     }
@@ -205,18 +203,18 @@ public final class BackupSimulation {
     }
 
     private VolumeCopies stopAndCopy() {
-        RepairMember member = world.running().stream().max(Comparator.comparingLong(each -> each.turns.store().appliedIndex()))
+        SimProcess member = cluster.running().stream().max(Comparator.comparingLong(each -> each.turns().store().appliedIndex()))
                 .orElse(null);
-        long clusterId = world.clusterId();
-        Ancestry ancestry = member == null ? Ancestry.NONE : member.backup().source().ancestry();
+        long clusterId = cluster.rules.clusterId();
+        Ancestry ancestry = member == null ? Ancestry.NONE : FullDaemon.backup(member).source().ancestry();
         endHistory(0);
-        return new VolumeCopies(clusterId, world.machines.stream().map(machine -> machine.disk().copy()).toList(), ancestry,
+        return new VolumeCopies(clusterId, cluster.machines.stream().map(machine -> machine.disk().copy()).toList(), ancestry,
                 new TreeMap<>(backup.reachedMillis));
     }
 
     private void loseOneVolume() {
         recover();
-        random.pick(world.machines).replaceVolume(new SimDisk());
+        random.pick(cluster.machines).replaceVolume(new SimDisk());
         disturb();
         recover();
     }
@@ -224,12 +222,12 @@ public final class BackupSimulation {
     private void restartWithoutArchive() {
         recover();
         backup.fault = random.percent(70) ? SimTarget.TargetFault.DOWN : SimTarget.TargetFault.STALLS;
-        world.machines.forEach(RepairMachine::restart);
+        cluster.machines.forEach(SimNode::restart);
         pass(random.between(0, 20 * SECOND));
         long writes = clients.acknowledgedWrites;
         long reads = clients.servedReads;
-        await("SERVES", () -> world.isWhole() && clients.acknowledgedWrites > writes && clients.servedReads > reads
-                && world.running().stream().allMatch(member -> member.replica.requests().outdatedReason() == null));
+        await("SERVES", () -> cluster.isWhole() && clients.acknowledgedWrites > writes && clients.servedReads > reads
+                && cluster.running().stream().allMatch(member -> member.replica().requests().outdatedReason() == null));
         world.coverage.hit("served without the archive");
     }
 
@@ -256,7 +254,7 @@ public final class BackupSimulation {
 
     private void acceptTarget() {
         endFaults();
-        await("RECOVERY", () -> world.isWhole() && leaders().anyMatch(leader -> leader.backup().archiver().status().problem() != null));
+        await("RECOVERY", () -> cluster.isWhole() && leaders().anyMatch(leader -> FullDaemon.backup(leader).archiver().status().problem() != null));
         rules.accept(leaders().findFirst().orElseThrow());
         isAccepted = true;
         recover();
@@ -279,7 +277,7 @@ public final class BackupSimulation {
     }
 
     private Map<String, byte[]> swapWhileStopped(Map<String, byte[]> content) {
-        world.machines.forEach(RepairMachine::stop);
+        cluster.machines.forEach(SimNode::stop);
         pass(SimTarget.LATE_NANOS_MAX);
         return backup.swap(content);
     }
@@ -298,13 +296,13 @@ public final class BackupSimulation {
     /// The survivor may be behind the archive, and the operator continues with it anyway.
     private void loseTwoVolumes() {
         recover();
-        RepairMachine survivor = random.pick(world.machines);
+        SimNode survivor = random.pick(cluster.machines);
         survivor.stop();
         pass(random.between(0, 5 * SECOND));
         long clusterId = random.nextLong();
         Set<Bytes> archived = promised;
         endHistory(clusterId);
-        world.machines.stream().filter(machine -> !machine.equals(survivor)).forEach(machine -> machine.replaceVolume(new SimDisk()));
+        cluster.machines.stream().filter(machine -> !machine.equals(survivor)).forEach(machine -> machine.replaceVolume(new SimDisk()));
         Newer newer;
         try {
             newer = rules.compare(survivor.disk().copy());
@@ -321,7 +319,7 @@ public final class BackupSimulation {
 
     private void loseAllVolumes() {
         endHistory(0);
-        world.machines.forEach(machine -> machine.replaceVolume(new SimDisk()));
+        cluster.machines.forEach(machine -> machine.replaceVolume(new SimDisk()));
         if (random.percent(25)) {
             backup.files.computeIfPresent(ArchiveOwner.NAME,
                     (_, text) -> random.percent(50) ? null : Arrays.copyOf(text, random.below(40)));
@@ -339,32 +337,32 @@ public final class BackupSimulation {
         restoreArchive();
         disturb();
         settle();
-        world.running().forEach(member -> BackupClients.requireBeyond(seenRevision, member));
+        cluster.running().forEach(member -> BackupClients.requireBeyond(seenRevision, member));
         check(!isRolledBack(), "ALARM", "a restored cluster refuses requests");
         check(promised.containsAll(expected), "TRUE_STATUS", "the restored cluster lacks writes that were reported as restorable");
     }
 
     private void startEmptyWithoutRepair() {
         endHistory(0);
-        for (RepairMachine machine : world.machines) {
+        for (SimNode machine : cluster.machines) {
             machine.replaceVolume(new SimDisk());
-            machine.repairsItself = false;
-            machine.lastExit = null;
+            SimService.of(machine).repairsItself = false;
+            SimService.of(machine).lastExit = null;
         }
         endFaults();
         await("NO_FOUNDING",
-                () -> world.machines.stream()
-                        .allMatch(machine -> machine.lastExit != null && machine.lastExit.code().equals("data_missing")));
-        world.machines.forEach(machine -> machine.repairsItself = true);
+                () -> cluster.machines.stream()
+                        .allMatch(machine -> SimService.of(machine).lastExit != null && SimService.of(machine).lastExit.code().equals("data_missing")));
+        cluster.machines.forEach(machine -> SimService.of(machine).repairsItself = true);
         world.coverage.hit("empty volume beside its archive");
     }
 
     private void restoreArchive() {
-        world.machines.forEach(machine -> machine.replaceVolume(new SimDisk()));
+        cluster.machines.forEach(machine -> machine.replaceVolume(new SimDisk()));
         backup.fault = SimTarget.TargetFault.NONE;
-        world.levelMax = FormatLevel.NEWEST;
+        cluster.levelMax = FormatLevel.NEWEST;
         SimTarget target = new SimTarget(world, backup.files, () -> backup.fault, this::pass);
-        List<Founder> founders = world.machines.stream().map(machine -> new Founder(machine.id, "", machine.url)).toList();
+        List<Founder> founders = cluster.machines.stream().map(machine -> new Founder(SimService.of(machine).id, "", machine.url())).toList();
         try {
             ArchiveReport report = ArchiveReader.open(target, BackupRules.SCRATCH, _ -> {}).list();
             RestoreTarget moment = report.faults().isEmpty()
@@ -372,12 +370,12 @@ public final class BackupSimulation {
                     : new RestoreTarget.AtRevision(report.ranges().getLast().to().revision());
             String timeline = timelineIfAsked(target, moment);
             for (int i = 0; i < founders.size(); i++) {
-                RepairMachine machine = world.machines.get(i);
+                SimNode machine = cluster.machines.get(i);
                 ArchiveReader archive = ArchiveReader.open(target, timeline, BackupRules.SCRATCH, _ -> {});
                 ArchiveRestore.run(archive, moment, new TargetDirectory("", machine::disk,
                         new Founders(founders.get(i), founders, hash -> hash), TargetDirectory.RevisionBump.DEFAULT, ""), true, _ -> {});
                 if (i == 0) {
-                    world.beginHistory(Objects.requireNonNull(DataDir.identityOf(machine.disk())).clusterId());
+                    cluster.rules.beginHistory(Objects.requireNonNull(DataDir.identityOf(machine.disk())).clusterId());
                 }
                 // the first members may write their timeline before the last one is restored, but not for a whole retention period
                 if (backup.retention.toMinutes() > 0) {
@@ -388,13 +386,13 @@ public final class BackupSimulation {
             // as the fault's message advises
             report.faults().stream().map(ArchiveProblem::file).filter(ArchiveOwner.NAME::equals).forEach(backup.files::remove);
         } catch (RecoveryException e) {
-            throw new RepairWorld.BrokenInvariant("EXACT_RESTORE", String.valueOf(e.getMessage()));
+            throw new BrokenInvariant("EXACT_RESTORE", String.valueOf(e.getMessage()));
         }
     }
 
     /// Null unless the restore asks for `--timeline`. The operator then chooses the last one, which has the promised writes.
     private @Nullable String timelineIfAsked(SimTarget target, RestoreTarget moment) throws RecoveryException {
-        List<String> urls = world.machines.stream().map(machine -> machine.url).toList();
+        List<String> urls = cluster.machines.stream().map(machine -> machine.url()).toList();
         try (RestoredMoment _ = RestoredMoment.of(ArchiveReader.open(target, BackupRules.SCRATCH, _ -> {}), moment, urls)) {
             return null;
         } catch (RecoveryException e) {
@@ -413,7 +411,7 @@ public final class BackupSimulation {
         mayHaveAlarm = true;
         backup.reachedMillis = new TreeMap<>(copy.reachedMillis);
         for (int i = 0; i < copy.disks.size(); i++) {
-            world.machines.get(i).replaceVolume(copy.disks.get(i).copy());
+            cluster.machines.get(i).replaceVolume(copy.disks.get(i).copy());
         }
     }
 
@@ -421,7 +419,7 @@ public final class BackupSimulation {
         long superseding = writtenTimeline;
         attach(copy);
         long answers = clients.answers();
-        boolean isReadable = world.levelMax == FormatLevel.NEWEST && random.percent(40);
+        boolean isReadable = cluster.levelMax == FormatLevel.NEWEST && random.percent(40);
         if (!isReadable) {
             disturb();
         }
@@ -430,11 +428,11 @@ public final class BackupSimulation {
             check(clients.answers() == answers, "REFUSES", "a rolled-back cluster has served clients before it read its archive");
             world.coverage.hit("rollback found before the first answer");
         }
-        world.machines.forEach(RepairMachine::restart);
+        cluster.machines.forEach(SimNode::restart);
         settle();
         Tenure last = copy.ancestry.tenures().isEmpty() ? null : copy.ancestry.tenures().getLast();
         if (last != null && !last.isInherited() && rules.hasOtherWrites(last.timeline(), promised)) {
-            check(world.running().stream().noneMatch(member -> member.backup().archiver().status().lost().isEmpty()
+            check(cluster.running().stream().noneMatch(member -> FullDaemon.backup(member).archiver().status().lost().isEmpty()
                     || BackupClients.openLosses(member).isEmpty()), "ALARM", "the cluster has lost archived writes, but has no alarm");
             world.coverage.hit("alarm after a rollback");
         }
@@ -456,15 +454,15 @@ public final class BackupSimulation {
         endFaults();
         pass(SECOND);
         List<String> names = List.copyOf(backup.files.keySet());
-        world.beginHistory(RepairWorld.foundedBy(world.machines.size()));
-        world.machines.forEach(machine -> machine.disk().replace(KeptCopies.PERMISSION_FILE, new byte[0]));
-        await("RECOVERY", world::isWhole);
+        cluster.rules.beginHistory(Deployment.foundedBy(cluster.machines.size()));
+        cluster.machines.forEach(machine -> machine.disk().replace(KeptCopies.PERMISSION_FILE, new byte[0]));
+        await("RECOVERY", cluster::isWhole);
         for (int i = 0; i < 5; i++) {
             pass(2 * SECOND);
-            world.running().forEach(rules::checkRevert);
+            cluster.running().forEach(rules::checkRevert);
         }
         check(names.equals(List.copyOf(backup.files.keySet())), "OWN_HISTORY", "a cluster that was founded again has changed the archive");
-        check(leaders().allMatch(leader -> leader.backup().archiver().status().needsAttention()), "TRUE_STATUS",
+        check(leaders().allMatch(leader -> FullDaemon.backup(leader).archiver().status().needsAttention()), "TRUE_STATUS",
                 "a cluster without a backup reports no fault");
     }
 
@@ -472,18 +470,18 @@ public final class BackupSimulation {
     ///
     /// @param nextClusterId 0 if no cluster may start
     private void endHistory(long nextClusterId) {
-        world.machines.forEach(RepairMachine::stop);
+        cluster.machines.forEach(SimNode::stop);
         pass(SimTarget.LATE_NANOS_MAX);
         rules.checkArchive();
-        world.beginHistory(nextClusterId);
+        cluster.rules.beginHistory(nextClusterId);
         promised = Set.of();
     }
 
     private void copyVolumes() {
-        if (world.isWhole()) {
-            RepairMember member = random.pick(world.running());
-            copies.add(new VolumeCopies(member.backup().source().clusterId(), world.machines.stream().map(m -> m.disk().copy()).toList(),
-                    member.backup().source().ancestry(), new TreeMap<>(backup.reachedMillis)));
+        if (cluster.isWhole()) {
+            SimProcess member = random.pick(cluster.running());
+            copies.add(new VolumeCopies(FullDaemon.backup(member).source().clusterId(), cluster.machines.stream().map(m -> m.disk().copy()).toList(),
+                    FullDaemon.backup(member).source().ancestry(), new TreeMap<>(backup.reachedMillis)));
         }
     }
 
@@ -492,24 +490,25 @@ public final class BackupSimulation {
             backup.fault = random.pick(List.of(SimTarget.TargetFault.values()));
             world.trace.line(0, "the target has the fault " + backup.fault);
             for (int j = 1 + random.below(5); j > 0; j--) {
-                world.machines.forEach(RepairMachine::start);
-                RepairMachine machine = leaders().findFirst().map(leader -> leader.machine).orElse(random.pick(world.machines));
+                cluster.machines.forEach(SimNode::start);
+                SimNode machine = leaders().findFirst().map(leader -> leader.node()).orElse(random.pick(cluster.machines));
                 switch (random.below(8)) {
                     case 0 -> machine.restart();
-                    case 1 -> world.machines.forEach(RepairMachine::restart);
-                    case 2 -> world.separate(machine);
+                    case 1 -> cluster.machines.forEach(SimNode::restart);
+                    case 2 -> world.net.isolate(machine);
                     case 3, 4 -> copyVolumes();
-                    default -> world.running().forEach(rules::checkRevert);
+                    default -> cluster.running().forEach(rules::checkRevert);
                 }
+                cluster.nemesis.strike(random);
                 pass(random.between(0, 6 * SECOND));
-                world.separated.clear();
+                cluster.nemesis.healAll();
             }
         }
     }
 
     private void endFaults() {
         backup.fault = SimTarget.TargetFault.NONE;
-        world.machines.forEach(RepairMachine::start);
+        cluster.machines.forEach(SimNode::start);
     }
 
     /// Ends the faults, and accepts a rollback, so that the cluster serves and archives new writes.
@@ -526,67 +525,67 @@ public final class BackupSimulation {
         long seenRevision = clients.seenRevision;
         await("RECOVERY", () -> {
             leaders().filter(leader -> !BackupClients.openLosses(leader).isEmpty()).forEach(leader -> {
-                leader.replica.requests().write(new TimelineCommand.ClearLosses(), null, _ -> {});
-                leader.machine.run(leader::work);
+                leader.replica().requests().write(new TimelineCommand.ClearLosses(), null, _ -> {});
+                leader.wakeLoop();
             });
-            return world.isWhole() && !isRolledBack();
+            return cluster.isWhole() && !isRolledBack();
         });
-        world.running().forEach(member -> BackupClients.requireBeyond(seenRevision, member));
+        cluster.running().forEach(member -> BackupClients.requireBeyond(seenRevision, member));
         world.coverage.hit("rollback accepted");
     }
 
     private boolean isRolledBack() {
-        return world.running().stream().anyMatch(member -> !BackupClients.openLosses(member).isEmpty());
+        return cluster.running().stream().anyMatch(member -> !BackupClients.openLosses(member).isEmpty());
     }
 
     /// Like [#recover], but leaves the alarm about a rollback.
     private void settle() {
-        if (world.levelMax < FormatLevel.NEWEST) {
-            check(world.running().stream().allMatch(member -> member.turns.store().level() <= world.levelMax), "FORMAT_LEVEL",
+        if (cluster.levelMax < FormatLevel.NEWEST) {
+            check(cluster.running().stream().allMatch(member -> member.turns().store().level() <= cluster.levelMax), "FORMAT_LEVEL",
                     "the cluster has risen above the level that its members support");
-            world.levelMax = FormatLevel.NEWEST;
-            world.machines.forEach(RepairMachine::restart);
+            cluster.levelMax = FormatLevel.NEWEST;
+            cluster.machines.forEach(SimNode::restart);
         }
         awaitBackup();
     }
 
     private void awaitBackup() {
         endFaults();
-        await("RECOVERY", world::isWhole);
-        long revision = world.running().stream().mapToLong(member -> member.turns.store().revision()).max().orElseThrow();
-        await("BACKUP_RESUMES", () -> world.isWhole() && leaders().anyMatch(leader -> archivesBeyond(revision, leader)));
+        await("RECOVERY", cluster::isWhole);
+        long revision = cluster.running().stream().mapToLong(member -> member.turns().store().revision()).max().orElseThrow();
+        await("BACKUP_RESUMES", () -> cluster.isWhole() && leaders().anyMatch(leader -> archivesBeyond(revision, leader)));
         pass(2 * SECOND);
     }
 
     /// A store that was rolled back gets no new revision, so the archive must have its last one.
-    private static boolean archivesBeyond(long revision, RepairMember leader) {
-        BackupStatus status = leader.backup().archiver().status();
-        long expected = BackupClients.openLosses(leader).isEmpty() ? revision + 1 : leader.turns.store().revision();
+    private static boolean archivesBeyond(long revision, SimProcess leader) {
+        BackupStatus status = FullDaemon.backup(leader).archiver().status();
+        long expected = BackupClients.openLosses(leader).isEmpty() ? revision + 1 : leader.turns().store().revision();
         return status.revision() >= expected && !status.checking() && !status.needsAttention();
     }
 
-    private Stream<RepairMember> leaders() {
-        return world.running().stream().filter(member -> member.backup().source().leadingTerm() != 0);
+    private Stream<SimProcess> leaders() {
+        return cluster.running().stream().filter(member -> FullDaemon.backup(member).source().leadingTerm() != 0);
     }
 
     private void pass(long nanos) {
         long endNanos = world.events.nowNanos() + nanos;
         while (world.events.nowNanos() < endNanos) {
-            world.events.run(Math.min(endNanos, world.events.nowNanos() + random.between(1, SECOND)), () -> true);
+            world.pass(Math.min(endNanos - world.events.nowNanos(), random.between(1, SECOND)));
             leaders().filter(_ -> !isStaging).forEach(this::checkLeader);
         }
     }
 
-    private void checkLeader(RepairMember leader) {
+    private void checkLeader(SimProcess leader) {
         if (swappedTimeline == 0) {
-            rules.checkStatus(leader.backup());
+            rules.checkStatus(FullDaemon.backup(leader));
         }
-        BackupStatus status = leader.backup().archiver().status();
+        BackupStatus status = FullDaemon.backup(leader).archiver().status();
         if (status.timeline() != null && status.index() > 0) {
             writtenTimeline = Long.parseUnsignedLong(status.timeline(), 16);
         }
         check(mayHaveAlarm || status.lost().isEmpty(), "ALARM", "nothing was rolled back, but the leader reports " + status);
-        Set<Bytes> keys = BackupRules.keys(leader.turns.openStore(), status.revision());
+        Set<Bytes> keys = BackupRules.keys(leader.turns().openStore(), status.revision());
         promised = keys.size() > promised.size() ? keys : promised;
         long current = status.timeline() == null ? writtenTimeline : Long.parseUnsignedLong(status.timeline(), 16);
         long expected = swappedTimeline != 0 && !isAccepted ? swappedTimeline : current;
@@ -599,10 +598,10 @@ public final class BackupSimulation {
         long endNanos = world.events.nowNanos() + RECOVERY_NANOS;
         while (!condition.getAsBoolean()) {
             if (world.events.nowNanos() >= endNanos) {
-                throw new RepairWorld.BrokenInvariant(invariant, "the faults have ended, but the leader reports "
-                        + leaders().map(leader -> leader.backup().archiver().status()).toList());
+                throw new BrokenInvariant(invariant, "the faults have ended, but the leader reports "
+                        + leaders().map(leader -> FullDaemon.backup(leader).archiver().status()).toList());
             }
-            world.outwaitRepairLimit();
+            cluster.outwaitRepairLimit();
             pass(SECOND / 2);
         }
     }

@@ -1,5 +1,6 @@
 package dev.raftd.simulation;
 
+import dev.raftd.raft.LogState;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
@@ -7,9 +8,10 @@ import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.StoreView;
 import dev.raftd.server.store.kv.Write;
+import java.util.function.BooleanSupplier;
 
 /// Lets a follower miss writes, and return slowly while the leader serves many reads. Checks what the catch-up costs the leader.
-final class CatchUpCheck {
+final class CatchUpCheck implements Observer {
     enum Absence {
         KILLED,
         PAUSED,
@@ -31,6 +33,7 @@ final class CatchUpCheck {
     /// Limits the cost of a run. The follower is slow only for as long as the reads last.
     private static final int READS_MAX = 400;
 
+    private final Workload workload;
     private final World world;
     private final SimProcess leader;
     private final SimNode follower;
@@ -47,8 +50,9 @@ final class CatchUpCheck {
     private int readsLeft = READS_MAX;
 
     /// @param follower has the whole log, and is not needed for a quorum
-    CatchUpCheck(World world, SimProcess leader, SimNode follower) {
-        this.world = world;
+    CatchUpCheck(Workload workload, SimProcess leader, SimNode follower) {
+        this.workload = workload;
+        world = workload.world;
         this.leader = leader;
         this.follower = follower;
         random = world.random.fork("catch-up");
@@ -60,7 +64,7 @@ final class CatchUpCheck {
         world.coverage.hit("catch-up " + absence + " " + slowness);
         world.trace.line(follower.id(), "is " + absence + " during " + writes + " writes, and returns with slow " + slowness);
         long term = leader.turns().status().term();
-        world.rules.catchUp = this;
+        workload.rules.probe = this;
         leave(absence);
         writesLeft = writes;
         write();
@@ -71,7 +75,7 @@ final class CatchUpCheck {
             read(target);
             problem = phase.awaitWhileCatchingUp(() -> lag(target), () -> lag(target) == 0 ? "" : lag(target) + " entries stay unapplied");
         }
-        world.rules.catchUp = null;
+        workload.rules.probe = Observer.NONE;
         require(problem.isEmpty(), problem);
         require(leader.isLeader() && leader.turns().status().term() == term, "the leader loses term " + term);
         require(Math.max(sentBytes, readBytes) <= COPIES_MAX * backlogBytes,
@@ -123,7 +127,7 @@ final class CatchUpCheck {
 
     private void write() {
         Write write = RecoveryPhase.uncheckedPut("backlog", "x".repeat(random.below(VALUE_BYTES_MAX)));
-        leader.requests().write(world.users.root(), write, null, (Result<CommandResult> _) -> {
+        leader.requests().write(workload.users.root(), write, null, (Result<CommandResult> _) -> {
             if (--writesLeft > 0) {
                 world.events.after(1, this::write);
             }
@@ -148,7 +152,8 @@ final class CatchUpCheck {
         world.events.after(readPauseNanos(), () -> read(target));
     }
 
-    void sending(Message m) {
+    @Override
+    public void sending(SimProcess process, Message m) {
         if (m.type() != MessageType.MSG_APP) {
             return;
         }
@@ -165,12 +170,19 @@ final class CatchUpCheck {
         }
     }
 
-    /// Called after a turn of a loop that neither appended nor applied, with the size of the entries that it read from the log.
-    void readInTurn(SimProcess process, long bytes) {
-        if (process.id() == leader.id()) {
+    /// Counts what the leader reads from its log in a turn that neither appends nor applies.
+    @Override
+    public boolean turn(SimProcess process, BooleanSupplier loop) {
+        LogState before = process.turns().log();
+        long readBefore = process.turns().readLogBytes();
+        boolean more = loop.getAsBoolean();
+        LogState after = process.turns().log();
+        if (process.id() == leader.id() && after.applied() == before.applied() && after.lastIndex() == before.lastIndex()) {
+            long bytes = process.turns().readLogBytes() - readBefore;
             readBytes += bytes;
             unsentBytes = bytes;
             turnBytesMax = Math.max(turnBytesMax, bytes);
         }
+        return more;
     }
 }

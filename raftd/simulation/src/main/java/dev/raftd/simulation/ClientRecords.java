@@ -22,10 +22,12 @@ final class ClientRecords {
     private static final Bytes PREFIX = Bytes.utf8("k");
 
     private final World world;
+    private final ObservedLog log;
     private final HistoryRecorder recorder = new HistoryRecorder();
     private final List<Entry> committed = new ArrayList<>();
 
-    ClientRecords(World world) {
+    ClientRecords(World world, ObservedLog log) {
+        this.log = log;
         this.world = world;
     }
 
@@ -77,7 +79,7 @@ final class ClientRecords {
 
     void check() {
         History history = recorder.history();
-        boolean isComplete = committed.size() == world.rules.logs.committed().last();
+        boolean isComplete = committed.size() == log.last();
         require(isComplete ? IndexCheck.check(history, committed) : IndexCheck.check(history));
         require(Linearizability.check(history, SEARCH_STEPS_MAX));
     }

@@ -1,7 +1,7 @@
 package dev.raftd.simulation;
 
-import static dev.raftd.simulation.RepairWorld.SECOND;
-import static dev.raftd.simulation.RepairWorld.check;
+import static dev.raftd.simulation.BrokenInvariant.check;
+import static dev.raftd.simulation.RunParameters.SECOND;
 
 import dev.raftd.api.FollowStatus;
 import dev.raftd.server.base.reply.Reply;
@@ -29,16 +29,18 @@ final class CopyScene {
     /// The silence after which a leader stops trusting its last contact, and a tick.
     private static final long NOTICE_MILLIS = 3_100;
 
-    final RepairWorld world;
+    final Deployment cluster;
+    final World world;
     final SimCopy copy;
     final SimSource source;
     final SeededRandom random;
     private int healings;
 
-    private CopyScene(RepairWorld world) {
-        this.world = world;
-        copy = new SimCopy(world);
-        world.copy = copy;
+    private CopyScene(Deployment cluster) {
+        this.cluster = cluster;
+        world = cluster.world;
+        copy = new SimCopy(cluster);
+        cluster.copy = copy;
         source = copy.source;
         random = world.random.fork("episodes");
         // so that one command can enable authentication
@@ -47,16 +49,13 @@ final class CopyScene {
     }
 
     static SimulationResult run(long seed, Function<CopyScene, Runnable> story) {
-        SimulationLogging.disable();
-        CopyScene scene = new CopyScene(new RepairWorld(seed, List.of(3), 2 << 10));
-        try (SimFibers _ = scene.copy.fibers) {
-            return scene.world.run(story.apply(scene));
-        }
+        CopyScene scene = new CopyScene(new Deployment(seed, List.of(3), 2 << 10));
+        return scene.world.run(story.apply(scene));
     }
 
     void disturb() {
         for (int left = 3 + random.below(8); left > 0; left--) {
-            world.machines.forEach(RepairMachine::start);
+            cluster.machines.forEach(SimNode::start);
             if (random.percent(60)) {
                 disturbCopy();
             } else {
@@ -71,13 +70,14 @@ final class CopyScene {
     }
 
     void disturbCopy() {
-        RepairMachine machine = leaders().findFirst().map(leader -> leader.machine).orElse(random.pick(world.machines));
+        cluster.nemesis.strike(random);
+        SimNode machine = leaders().findFirst().map(leader -> leader.node()).orElse(random.pick(cluster.machines));
         switch (random.below(6)) {
             case 0, 1 -> machine.restart();
-            case 2 -> world.machines.forEach(RepairMachine::restart);
-            case 3 -> world.separate(machine);
-            case 4 -> world.loseMessages(20);
-            default -> machine.disk().crashAt(machine.disk().operations() + random.scaled(1, 60));
+            case 2 -> cluster.machines.forEach(SimNode::restart);
+            case 3 -> world.net.isolate(machine);
+            case 4 -> cluster.nemesis.strike(random);
+            default -> machine.cutPowerAfter(random.scaled(1, 60));
         }
     }
 
@@ -97,19 +97,19 @@ final class CopyScene {
 
     /// Cuts off the present leaders, unless the network is healed first.
     void separateLeadersAfter(long nanos) {
-        List<RepairMachine> machines = leaders().map(leader -> leader.machine).toList();
+        List<SimNode> machines = leaders().map(leader -> leader.node()).toList();
         int healingsBefore = healings;
         world.events.after(nanos, () -> {
             if (healings == healingsBefore) {
-                machines.forEach(world::separate);
+                machines.forEach(world.net::isolate);
             }
         });
     }
 
+    /// Also ends the faults of the disks, but starts no machine.
     void healNetwork() {
         healings++;
-        world.separated.clear();
-        world.loseMessages(0);
+        cluster.nemesis.healAll();
     }
 
     void healSource() {
@@ -118,31 +118,31 @@ final class CopyScene {
     }
 
     void healCopy() {
-        world.machines.forEach(machine -> machine.disk().crashAt(Long.MAX_VALUE));
-        world.machines.forEach(RepairMachine::start);
-        await("RECOVERY", world::isWhole);
+        cluster.nemesis.healAll();
+        cluster.machines.forEach(SimNode::start);
+        await("RECOVERY", cluster::isWhole);
     }
 
     /// A linearizable read as the gate does it: first the copy's own ReadIndex, then the source's revision.
-    static void read(RepairMember member, Reply<StoreView> reply) {
-        member.replica.requests().read(false, reply.after(view -> {
+    static void read(SimProcess member, Reply<StoreView> reply) {
+        member.replica().requests().read(false, reply.after(view -> {
             view.close();
-            member.driver().read(reply);
+            FullDaemon.driver(member).read(reply);
         }));
-        member.machine.run(member::work);
+        member.wakeLoop();
     }
 
-    static void propose(RepairMember member, Command command) {
+    static void propose(SimProcess member, Command command) {
         propose(member, command, _ -> {});
     }
 
-    static void propose(RepairMember member, Command command, Reply<CommandResult> reply) {
-        member.replica.requests().write(Requester.MEMBER, command, null, reply);
-        member.machine.run(member::work);
+    static void propose(SimProcess member, Command command, Reply<CommandResult> reply) {
+        member.replica().requests().write(Requester.MEMBER, command, null, reply);
+        member.wakeLoop();
     }
 
     /// Waits for the effect of a command. Like an operator, it repeats the command after an error, which an election can cause.
-    void request(RepairMember member, Command command, String invariant, BooleanSupplier hasEffect) {
+    void request(SimProcess member, Command command, String invariant, BooleanSupplier hasEffect) {
         boolean[] isDue = {true};
         await(invariant, () -> {
             if (isDue[0] && !hasEffect.getAsBoolean()) {
@@ -153,33 +153,33 @@ final class CopyScene {
         });
     }
 
-    boolean all(Predicate<RepairMember> condition) {
-        return world.isWhole() && world.running().stream().allMatch(condition);
+    boolean all(Predicate<SimProcess> condition) {
+        return cluster.isWhole() && cluster.running().stream().allMatch(condition);
     }
 
-    static FollowStatus status(RepairMember member) {
-        return Objects.requireNonNull(member.driver().status());
+    static FollowStatus status(SimProcess member) {
+        return Objects.requireNonNull(FullDaemon.driver(member).status());
     }
 
-    Stream<RepairMember> leaders() {
-        return world.running().stream().filter(member -> member.driver().hasSource() && status(member).leading());
+    Stream<SimProcess> leaders() {
+        return cluster.running().stream().filter(member -> FullDaemon.driver(member).hasSource() && status(member).leading());
     }
 
     void pass(long nanos) {
         long endNanos = world.events.nowNanos() + nanos;
         while (world.events.nowNanos() < endNanos) {
-            world.events.run(Math.min(endNanos, world.events.nowNanos() + random.between(1, SECOND)), () -> true);
+            world.pass(Math.min(endNanos - world.events.nowNanos(), random.between(1, SECOND)));
             leaders().forEach(this::checkLag);
         }
     }
 
-    private void checkLag(RepairMember leader) {
+    private void checkLag(SimProcess leader) {
         FollowStatus status = status(leader);
         long copied = Math.max(status.revision(), copy.copiedRevision);
         if (source.histories.size() == 1 && status.followsSource() && copied < source.history().revision()) {
             long realMillis = (world.events.nowNanos() - source.history().moment(copied + 1).nanos()) / RunParameters.MILLIS;
             check(status.lagMillis() >= realMillis - NOTICE_MILLIS, "TRUE_LAG",
-                    "the lag is " + realMillis + " ms, but " + leader.machine.name + " reports " + status.lagMillis());
+                    "the lag is " + realMillis + " ms, but " + leader.node().name() + " reports " + status.lagMillis());
         }
     }
 
@@ -187,18 +187,18 @@ final class CopyScene {
         long endNanos = world.events.nowNanos() + RECOVERY_NANOS;
         while (!condition.getAsBoolean()) {
             if (world.events.nowNanos() >= endNanos) {
-                throw new RepairWorld.BrokenInvariant(invariant,
+                throw new BrokenInvariant(invariant,
                         "the faults have ended, and the source is at revision " + source.history().revision() + ", but:"
-                                + world.machines.stream().map(machine -> "\n" + machine.name + " " + describe(machine.member()))
+                                + cluster.machines.stream().map(machine -> "\n" + machine.name() + " " + describe(machine.member()))
                                         .collect(Collectors.joining()));
             }
-            world.outwaitRepairLimit();
+            cluster.outwaitRepairLimit();
             pass(SECOND / 2);
         }
     }
 
-    private static String describe(@Nullable RepairMember member) {
-        FollowStatus status = member == null ? null : member.driver().status();
+    private static String describe(@Nullable SimProcess member) {
+        FollowStatus status = member == null ? null : FullDaemon.driver(member).status();
         if (status == null) {
             return "has no copy running";
         }

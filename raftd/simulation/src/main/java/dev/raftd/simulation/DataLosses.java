@@ -1,10 +1,10 @@
 package dev.raftd.simulation;
 
 import dev.raftd.server.store.log.DataDir;
-import dev.raftd.server.store.log.Identity;
 import dev.raftd.simulation.disk.SimDisk;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /// Restarts a member with the same id, but with an empty data directory or an older copy of it.
 ///
@@ -48,14 +48,14 @@ final class DataLosses {
     /// Starts the copy several times without any peers, so that its start counter reaches or exceeds that of the directory it replaces.
     private static void startAlone(SimNode node, SimDisk copy, int times, SeededRandom random) {
         for (int i = 0; i < times; i++) {
-            try (DataDir dir = DataDir.open(copy, new Identity(node.id(), SimProcess.CLUSTER))) {
+            try (DataDir dir = DataDir.open(copy, Objects.requireNonNull(DataDir.identityOf(copy)))) {
                 dir.start(random.nextLong(), random.nextLong());
             }
         }
     }
 
     private void replace(SimNode node, SimDisk disk, String description) {
-        world.coverage.hit("DATA_LOST " + description + " " + Nemesis.role(node));
+        world.coverage.hit("DATA_LOST " + description + " " + node.role());
         node.replaceDisk(disk);
     }
 
@@ -72,9 +72,8 @@ final class DataLosses {
     private boolean isKnownToAll(SimNode node) {
         SimProcess process = node.process();
         return process != null && process.isServing() && world.nodes.values().stream().filter(other -> other != node).allMatch(other -> {
-            SimProcess otherProcess = other.process();
-            return otherProcess != null && otherProcess.isServing()
-                    && otherProcess.knownPeers().isStored(node.id(), process.knownPeers().self().current());
+            SimProcess member = other.member();
+            return member != null && member.knows(process);
         });
     }
 }

@@ -21,7 +21,7 @@ final class DiskFaults {
             damage(node, random);
             return;
         }
-        world.coverage.hit(fault.kind() + " " + Nemesis.role(node));
+        world.coverage.hit(fault.kind() + " " + node.role());
         node.diskFailed();
         switch (fault.kind()) {
             case DISK_SLOW -> device.slow(fault.durationNanos());
@@ -44,14 +44,20 @@ final class DiskFaults {
     private void damage(SimNode node, SeededRandom random) {
         boolean allowed = !world.parameters.faults().sparesMajority()
                 || node.id() > world.parameters.members() - (world.parameters.members() - 1) / 2;
-        List<Sector> sectors = allowed ? sectors(node.disk()) : List.of();
-        if (sectors.isEmpty() || node.id() > world.parameters.members()) {
+        if (allowed && node.id() <= world.parameters.members()) {
+            damageSector(node, random);
+        }
+    }
+
+    void damageSector(SimNode node, SeededRandom random) {
+        List<Sector> sectors = sectors(node.disk());
+        if (sectors.isEmpty()) {
             return;
         }
         node.markDamaged();
         Sector sector = random.pick(sectors);
         int mode = random.below(4);
-        world.coverage.hit("DAMAGE " + List.of("bit", "zeros", "misdirected", "stale").get(mode) + " " + Nemesis.role(node));
+        world.coverage.hit("DAMAGE " + List.of("bit", "zeros", "misdirected", "stale").get(mode) + " " + node.role());
         switch (mode) {
             case 0 -> sector.file.flipBit(sector.offset * 8L + random.below(8 * SimFile.SECTOR));
             case 1 -> sector.file.zero(sector.offset, SimFile.SECTOR);

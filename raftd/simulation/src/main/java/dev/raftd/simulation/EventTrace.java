@@ -1,5 +1,6 @@
 package dev.raftd.simulation;
 
+import ch.qos.logback.classic.Level;
 import dev.raftd.raft.Logger;
 import dev.raftd.simulation.SimulationResult.LastSteps;
 import dev.raftd.simulation.SimulationResult.TracedStep;
@@ -49,6 +50,11 @@ final class EventTrace {
         if (nodeSteps.size() > LINES_PER_MEMBER) {
             nodeSteps.pollFirstEntry();
         }
+    }
+
+    void forget(long node) {
+        lines.remove(node);
+        steps.remove(node);
     }
 
     /// The last faults, and the last steps of each member.

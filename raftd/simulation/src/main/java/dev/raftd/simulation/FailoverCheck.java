@@ -42,6 +42,7 @@ final class FailoverCheck {
         SILENCE
     }
 
+    private final Workload workload;
     private final World world;
     private final SeededRandom random;
     private final SimProcess leader;
@@ -50,8 +51,9 @@ final class FailoverCheck {
     private final long tickNanos;
 
     /// @param members the healthy members
-    FailoverCheck(World world, SimProcess leader, List<SimProcess> members) {
-        this.world = world;
+    FailoverCheck(Workload workload, SimProcess leader, List<SimProcess> members) {
+        this.workload = workload;
+        world = workload.world;
         this.leader = leader;
         random = world.random.fork("failover");
         term = leader.turns().status().term();
@@ -111,7 +113,7 @@ final class FailoverCheck {
             case LEADER_PROXY -> world.net.restartProxy(leader.id(), tickNanos / 2);
             case RESET_STREAMS -> followers.forEach(this::resetStream);
             case OLD_NOTICE -> {
-                leader.transport().announceExit();
+                leader.announceExit();
                 runFor(3 * tickNanos, () -> false);
                 followers.forEach(this::resetStream);
             }
@@ -152,7 +154,7 @@ final class FailoverCheck {
             case KILL -> leader.node().kill();
             case EXIT -> {
                 world.net.holdPort(leader.id(), world.parameters.electionNanos());
-                leader.transport().announceExit();
+                leader.announceExit();
                 leader.node().kill();
             }
             case SILENCE -> world.net.isolate(leader.id(), Long.MAX_VALUE / 4);
@@ -191,7 +193,7 @@ final class FailoverCheck {
     private boolean isSplitByAMissedHeartbeat() {
         LongSummaryStatistics heardNanos = followers.stream().filter(follower -> follower.turns().status().vote() == follower.id()
                 && follower.turns().status().term() > term && !follower.isLeader())
-                .mapToLong(candidate -> world.rules.leaderHeardNanos(candidate.id())).summaryStatistics();
+                .mapToLong(candidate -> workload.rules.leaderHeardNanos(candidate.id())).summaryStatistics();
         return heardNanos.getCount() > 1 && heardNanos.getMax() - heardNanos.getMin() > tickNanos / 2;
     }
 
@@ -206,7 +208,7 @@ final class FailoverCheck {
 
     private boolean hasHeardMore(SimProcess follower, VoteRefusal refusal) {
         return follower.turns().log().lastIndex() > refusal.index()
-                || world.rules.leaderHeardNanos(follower.id()) > world.rules.leaderHeardNanos(refusal.candidate());
+                || workload.rules.leaderHeardNanos(follower.id()) > workload.rules.leaderHeardNanos(refusal.candidate());
     }
 
     private void requireLeaderWithin(LeaderFault fault, long startNanos, long limitTicks) {
@@ -234,7 +236,7 @@ final class FailoverCheck {
         for (int i = 0; i < WRITES; i++) {
             // the second operation distinguishes this from the clients' writes, whose history is checked
             List<Operation> operations = List.of(new Operation.Put(key, key), RangeQuery.of(KeyRange.of(key)).countOnly());
-            leader.requests().write(world.users.root(), new Write(List.of(), operations, List.of()), null,
+            leader.requests().write(workload.users.root(), new Write(List.of(), operations, List.of()), null,
                     (Result<CommandResult> answer) -> {});
         }
         leader.wakeLoop();

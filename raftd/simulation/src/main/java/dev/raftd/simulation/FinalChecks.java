@@ -10,7 +10,6 @@ import dev.raftd.server.store.kv.StateMachine;
 import dev.raftd.server.store.kv.StoreView;
 import dev.raftd.server.store.log.CrashRecovery;
 import dev.raftd.server.store.log.DataDir;
-import dev.raftd.server.store.log.Identity;
 import dev.raftd.server.store.log.SegmentedLog;
 import dev.raftd.simulation.disk.SimDisk;
 import java.util.List;
@@ -18,14 +17,16 @@ import java.util.List;
 /// Checks after the end of a run that each disk contains what its member had in memory.
 final class FinalChecks {
     private final World world;
+    private final Rules rules;
 
-    FinalChecks(World world) {
+    FinalChecks(World world, Rules rules) {
+        this.rules = rules;
         this.world = world;
     }
 
     /// @param allWorkDone whether the recovery phase ran, so that no work is in progress
     void run(boolean allWorkDone) {
-        world.records.check();
+        rules.records.check();
         if (allWorkDone) {
             for (SimProcess process : world.running()) {
                 requireNoTemporaryFiles(process, "wal");
@@ -53,7 +54,7 @@ final class FinalChecks {
         SimDisk copy = process.node().disk().copy();
         CrashRecovery.Recovered recovered;
         try {
-            DataDir dir = DataDir.open(copy, new Identity(process.id(), SimProcess.CLUSTER));
+            DataDir dir = DataDir.open(copy, process.identity());
             recovered = CrashRecovery.open(dir, world.parameters.disk().log());
         } catch (RuntimeException e) {
             world.check(process.node().isDamaged(), Rule.CONVERGENCE, "member %d could not start again: %s", process.id(),
@@ -62,7 +63,7 @@ final class FinalChecks {
         }
         compare(process, recovered.log());
         try (StoreView store = replay(recovered).view()) {
-            world.rules.stores.compareHistory(process, store);
+            rules.stores.compareHistory(process, store);
         }
     }
 

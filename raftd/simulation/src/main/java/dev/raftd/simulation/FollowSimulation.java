@@ -1,9 +1,9 @@
 package dev.raftd.simulation;
 
+import static dev.raftd.simulation.BrokenInvariant.check;
 import static dev.raftd.simulation.CopyScene.propose;
 import static dev.raftd.simulation.CopyScene.status;
-import static dev.raftd.simulation.RepairWorld.SECOND;
-import static dev.raftd.simulation.RepairWorld.check;
+import static dev.raftd.simulation.RunParameters.SECOND;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
@@ -41,7 +41,8 @@ import java.util.stream.Stream;
 /// | `PROMOTION` | a promoted copy is beyond all revisions of the source, accepts writes, and lets its leases expire |
 public final class FollowSimulation {
     private final CopyScene scene;
-    private final RepairWorld world;
+    private final Deployment cluster;
+    private final World world;
     private final SimCopy copy;
     private final SimSource source;
     private final SourceClients clients;
@@ -51,6 +52,7 @@ public final class FollowSimulation {
 
     private FollowSimulation(CopyScene scene) {
         this.scene = scene;
+        cluster = scene.cluster;
         world = scene.world;
         copy = scene.copy;
         source = scene.source;
@@ -69,7 +71,7 @@ public final class FollowSimulation {
         scene.disturb();
         catchUp();
         if (random.percent(50)) {
-            world.machines.get(random.percent(50) ? 0 : random.below(3)).replaceVolume(new SimDisk());
+            cluster.machines.get(random.percent(50) ? 0 : random.below(3)).replaceVolume(new SimDisk());
             world.coverage.hit("volume lost");
         }
         scene.disturb();
@@ -96,14 +98,14 @@ public final class FollowSimulation {
     }
 
     private void useCopy() {
-        List<RepairMember> running = world.running().stream().filter(member -> member.driver().hasSource()).toList();
-        world.running().stream().filter(member -> member.replica.recovered().isDone()).forEach(this::checkOutdated);
+        List<SimProcess> running = cluster.running().stream().filter(member -> FullDaemon.driver(member).hasSource()).toList();
+        cluster.running().stream().filter(member -> member.replica().recovered().isDone()).forEach(this::checkOutdated);
         if (!running.isEmpty() && !isPromoting) {
-            RepairMember member = random.pick(running);
+            SimProcess member = random.pick(running);
             if (random.percent(70)) {
                 read(member);
             } else if (random.percent(90)) {
-                try (StoreView view = member.replica.store()) {
+                try (StoreView view = member.replica().store()) {
                     propose(member, clients.next(view, view.revision()));
                 }
             } else if (isWriting && source.condition(SimSource.URLS.get(1)) != MemberCondition.DAMAGED) {
@@ -115,18 +117,18 @@ public final class FollowSimulation {
     }
 
     /// The gate ends watches and fails the health checks for this reason.
-    private void checkOutdated(RepairMember member) {
-        FollowState follow = member.turns.store().follow();
+    private void checkOutdated(SimProcess member) {
+        FollowState follow = member.turns().store().follow();
         boolean isStopped = follow != null && follow.phase() == FollowState.Phase.STOPPED;
-        Failure reason = member.replica.requests().outdatedReason();
+        Failure reason = member.replica().requests().outdatedReason();
         check(isStopped ? reason != null && reason.code() == ErrorCode.COPY_STOPPED : reason == null, "OUTDATED",
-                member.machine.name + " has the state " + follow + ", but reports " + reason);
+                member.node().name() + " has the state " + follow + ", but reports " + reason);
         if (isStopped) {
             world.coverage.hit("stopped copy is outdated");
         }
     }
 
-    private void read(RepairMember member) {
+    private void read(SimProcess member) {
         SourceHistory history = source.history();
         long completed = history.revision();
         SourceHistory.UserMark users = history.userMark();
@@ -166,8 +168,8 @@ public final class FollowSimulation {
         scene.healSource();
     }
 
-    private boolean equalsSource(RepairMember member) {
-        try (StoreView own = member.replica.store(); StoreView original = source.history().view()) {
+    private boolean equalsSource(SimProcess member) {
+        try (StoreView own = member.replica().store(); StoreView original = source.history().view()) {
             // a compaction at revision 1 drops nothing, and no poll can see it
             return own.revision() == original.revision()
                     && Math.max(1, own.compactedRevision()) == Math.max(1, original.compactedRevision())
@@ -180,8 +182,8 @@ public final class FollowSimulation {
     }
 
     private FollowStatus.VerifyResult verify() {
-        RepairMember member = random.pick(world.running());
-        long before = world.running().stream().mapToLong(each -> each.turns.store().appliedIndex()).max().orElseThrow();
+        SimProcess member = random.pick(cluster.running());
+        long before = cluster.running().stream().mapToLong(each -> each.turns().store().appliedIndex()).max().orElseThrow();
         scene.request(member, new FollowCommand.RequestVerification(), "CATCHES_UP",
                 () -> Stream.ofNullable(status(member).verification()).anyMatch(last -> last.request() > before));
         FollowStatus.VerifyResult result = Objects.requireNonNull(status(member).verification());
@@ -215,7 +217,7 @@ public final class FollowSimulation {
             apply(clients.uniquePut());
         }
         scene.await("STOPS", () -> scene.all(member -> status(member).state().equals(FollowStatus.STOPPED)));
-        world.coverage.hit("stop: " + Objects.requireNonNull(status(world.running().getFirst()).problem()).replaceAll("\\d+|;.*", ""));
+        world.coverage.hit("stop: " + Objects.requireNonNull(status(cluster.running().getFirst()).problem()).replaceAll("\\d+|;.*", ""));
         scene.disturb();
         scene.healSource();
         scene.healCopy();
@@ -253,7 +255,7 @@ public final class FollowSimulation {
         check(objections() == 0, "PROMOTION", "a source that is down prevents the promotion");
         isPromoting = true;
         while (!scene.all(member -> status(member).state().equals(FollowStatus.PROMOTED))) {
-            propose(random.pick(world.running()), new FollowCommand.Promote(FollowCommand.Promote.REVISIONS_DEFAULT));
+            propose(random.pick(cluster.running()), new FollowCommand.Promote(FollowCommand.Promote.REVISIONS_DEFAULT));
             scene.pass(random.between(0, SECOND / 5));
             scene.disturbCopy();
             scene.pass(random.between(0, 3 * SECOND));
@@ -264,9 +266,9 @@ public final class FollowSimulation {
         scene.healSource();
         Bytes key = Bytes.utf8("promoted");
         scene.await("PROMOTION", () -> {
-            world.running().forEach(member -> propose(member, Write.put(key, key)));
+            cluster.running().forEach(member -> propose(member, Write.put(key, key)));
             return scene.all(member -> {
-                try (StoreView view = member.replica.store()) {
+                try (StoreView view = member.replica().store()) {
                     return view.get(key) != null && view.compactedRevision() > source.history().revision()
                             && view.leases().stream().allMatch(Lease::isPlaceholder);
                 }
@@ -275,7 +277,7 @@ public final class FollowSimulation {
     }
 
     private long objections() {
-        RepairMember member = random.pick(world.running());
-        return SimSource.URLS.stream().filter(url -> member.driver().objectionToPromotion(url, false) != null).count();
+        SimProcess member = random.pick(cluster.running());
+        return SimSource.URLS.stream().filter(url -> FullDaemon.driver(member).objectionToPromotion(url, false) != null).count();
     }
 }

@@ -1,7 +1,7 @@
 package dev.raftd.simulation;
 
-import static dev.raftd.simulation.RepairWorld.SECOND;
-import static dev.raftd.simulation.RepairWorld.check;
+import static dev.raftd.simulation.BrokenInvariant.check;
+import static dev.raftd.simulation.RunParameters.SECOND;
 
 import dev.raftd.server.lifecycle.repair.KeptCopies;
 import dev.raftd.server.start.process.ExitReason;
@@ -16,12 +16,14 @@ import java.util.Optional;
 final class FoundingFaults {
     private static final int COPY = 3;
 
-    private final RepairWorld world;
+    private final Deployment cluster;
+    private final World world;
     private final RepairScene scene;
     private final SeededRandom random;
 
-    FoundingFaults(RepairWorld world, RepairScene scene, SeededRandom random) {
-        this.world = world;
+    FoundingFaults(Deployment cluster, RepairScene scene, SeededRandom random) {
+        this.cluster = cluster;
+        world = cluster.world;
         this.scene = scene;
         this.random = random;
     }
@@ -29,18 +31,18 @@ final class FoundingFaults {
     /// An operator sets all data aside, starts the members without a restore, and then brings the data back.
     void abandonRestore() {
         scene.pass(3 * SECOND);
-        world.machines.forEach(FoundingFaults::setAside);
-        world.machines.forEach(RepairMachine::start);
+        cluster.machines.forEach(FoundingFaults::setAside);
+        cluster.machines.forEach(SimNode::start);
         scene.pass(3 * SECOND);
-        for (RepairMachine machine : world.machines) {
-            String code = Optional.ofNullable(machine.lastExit).map(ExitReason::code).orElse("");
-            check(machine.joins || code.equals("set_aside"), "REFUSES", machine.name + " does not exit with set_aside");
+        for (SimNode machine : cluster.machines) {
+            String code = Optional.ofNullable(SimService.of(machine).lastExit).map(ExitReason::code).orElse("");
+            check(SimService.of(machine).joins || code.equals("set_aside"), "REFUSES", machine.name() + " does not exit with set_aside");
         }
-        world.machines.forEach(RepairMachine::stop);
-        world.machines.forEach(this::bringBack);
+        cluster.machines.forEach(SimNode::stop);
+        cluster.machines.forEach(this::bringBack);
     }
 
-    private static void setAside(RepairMachine machine) {
+    private static void setAside(SimNode machine) {
         machine.stop();
         try {
             var _ = KeptCopies.setAside(machine.disk(), _ -> false);
@@ -49,8 +51,8 @@ final class FoundingFaults {
         }
     }
 
-    private void bringBack(RepairMachine machine) {
-        machine.disk().crashAt(machine.disk().operations() + random.scaled(1, 300));
+    private void bringBack(SimNode machine) {
+        machine.cutPowerAfter(random.scaled(1, 300));
         try {
             try {
                 KeptCopies.bringBack(machine.disk(), COPY);
@@ -69,49 +71,49 @@ final class FoundingFaults {
 
     /// An operator replaces one member after another with an empty one that has a new token.
     void replaceInPlace() {
-        RepairMachine first = random.pick(world.machines);
-        List<RepairMachine> others = world.machines.stream().filter(machine -> !machine.equals(first)).toList();
+        SimNode first = random.pick(cluster.machines);
+        List<SimNode> others = cluster.machines.stream().filter(machine -> !machine.equals(first)).toList();
         startAsSuccessor(first);
         expectWait(first);
         // the token may be a mistake, so a restart of the old members must change nothing
-        others.forEach(RepairMachine::stop);
+        others.forEach(SimNode::stop);
         expectWait(first);
-        others.forEach(RepairMachine::start);
-        scene.await("its old members", () -> world.running().size() == others.size());
+        others.forEach(SimNode::start);
+        scene.await("its old members", () -> cluster.running().size() == others.size());
         scene.pass(3 * SECOND);
         startAsSuccessor(others.getFirst());
         expectWait(others.getFirst());
         expectWait(first);
 
         others.getLast().stop();
-        world.beginHistory(DerivedIds.cluster(first.settings().cluster().peers(), first.token));
+        cluster.rules.beginHistory(DerivedIds.cluster(SimService.of(first).settings(first).cluster().peers(), SimService.of(first).token));
         scene.forgetWrites();
         if (random.percent(50)) {
-            scene.await("a new cluster without the last member", () -> world.running().size() == 2);
+            scene.await("a new cluster without the last member", () -> cluster.running().size() == 2);
         }
         startAsSuccessor(others.getLast());
         scene.recover();
-        check(world.machines.stream().allMatch(machine -> machine.disk().file(KeptCopies.PERMISSION_FILE) == null), "REFUSES",
+        check(cluster.machines.stream().allMatch(machine -> machine.disk().file(KeptCopies.PERMISSION_FILE) == null), "REFUSES",
                 "the permission for an empty cluster outlasts the founding");
         world.coverage.hit("cluster replaced in place");
     }
 
-    private void startAsSuccessor(RepairMachine machine) {
+    private void startAsSuccessor(SimNode machine) {
         if (random.percent(50)) {
             machine.replaceVolume(new SimDisk());
         } else {
             setAside(machine);
             machine.disk().replace(KeptCopies.PERMISSION_FILE, new byte[0]);
         }
-        machine.token = "another token";
-        machine.id = world.machines.indexOf(machine) + 1L;
-        machine.listed = world.machines.size();
-        machine.joins = false;
+        SimService.of(machine).token = "another token";
+        SimService.of(machine).id = cluster.machines.indexOf(machine) + 1L;
+        SimService.of(machine).listed = cluster.machines.size();
+        SimService.of(machine).joins = false;
         machine.start();
     }
 
-    private void expectWait(RepairMachine machine) {
+    private void expectWait(SimNode machine) {
         scene.pass(3 * SECOND);
-        check(machine.waiting() != null, "WAITS", machine.name + " does not wait for the old cluster");
+        check(SimHost.waiting(machine) != null, "WAITS", machine.name() + " does not wait for the old cluster");
     }
 }

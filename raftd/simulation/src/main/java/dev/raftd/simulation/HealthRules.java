@@ -5,6 +5,7 @@ import dev.raftd.server.base.disk.StorageException;
 import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.Command;
+import dev.raftd.server.store.kv.Requester;
 import dev.raftd.server.store.kv.StoreAlarm;
 import dev.raftd.server.store.kv.StoreState;
 import dev.raftd.why.ClusterEvidence;
@@ -51,13 +52,13 @@ record HealthRules(World world) {
     }
 
     /// Raises an alarm in a healthy cluster. It ends the run, because the clients expect their writes to succeed.
-    void raiseAlarm() {
+    void raiseAlarm(Requester root) {
         SimProcess leader = world.leader();
         if (leader == null) {
             return;
         }
         StoreAlarm alarm = new StoreAlarm(FENCE, world.random.fork("alarm").pick(List.of(StoreAlarm.AlarmCause.values())));
-        leader.requests().write(world.users.root(), new Command.SetAlarm(alarm, true), null, (Result<CommandResult> _) -> {});
+        leader.requests().write(root, new Command.SetAlarm(alarm, true), null, (Result<CommandResult> _) -> {});
         leader.wakeLoop();
         world.events.run(world.events.nowNanos() + world.parameters.electionNanos(),
                 () -> world.running().stream().noneMatch(member -> hasAlarm(member.turns().store())));

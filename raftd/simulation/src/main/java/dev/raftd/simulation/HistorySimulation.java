@@ -1,7 +1,7 @@
 package dev.raftd.simulation;
 
-import static dev.raftd.simulation.RepairWorld.SECOND;
-import static dev.raftd.simulation.RepairWorld.check;
+import static dev.raftd.simulation.BrokenInvariant.check;
+import static dev.raftd.simulation.RunParameters.SECOND;
 import static java.util.Objects.requireNonNull;
 
 import dev.raftd.api.Bytes;
@@ -37,20 +37,21 @@ final class HistorySimulation {
     private static final long SILENCE_NANOS = 12 * SECOND;
     private static final Bytes ONLY_KEY = Bytes.utf8("only");
 
-    private final RepairWorld world;
+    private final Deployment cluster;
+    private final World world;
     private final SeededRandom random;
     private final RepairScene scene;
 
     private HistorySimulation(long seed) {
-        world = new RepairWorld(seed, List.of(3, 3, 5), 2 << 10);
-        world.checksPlaces = true;
-        world.machines.forEach(machine -> machine.repairsItself = false);
+        cluster = new Deployment(seed, List.of(3, 3, 5), 2 << 10);
+        world = cluster.world;
+        cluster.checksPlaces = true;
+        cluster.machines.forEach(machine -> SimService.of(machine).repairsItself = false);
         random = world.random.fork("episodes");
-        scene = new RepairScene(world, random);
+        scene = new RepairScene(cluster, random);
     }
 
     static SimulationResult run(long seed) {
-        SimulationLogging.disable();
         HistorySimulation simulation = new HistorySimulation(seed);
         return simulation.world.run(simulation::play);
     }
@@ -69,17 +70,17 @@ final class HistorySimulation {
     private void startStaleCopy() {
         scene.write();
         scene.recover();
-        RepairMachine victim = random.pick(world.running().stream().filter(member -> !member.replica.view().leads()).toList()).machine;
+        SimNode victim = random.pick(cluster.running().stream().filter(member -> !member.replica().view().leads()).toList()).node();
         SimDisk copy = victim.disk().copy();
         scene.pass(2 * SECOND);
         victim.stop();
-        SimDisk original = victim.disk();
+        SimDisk original = victim.disk().copy();
         victim.replaceVolume(copy);
         for (int i = random.below(3); i >= 0; i--) {
             victim.start();
             scene.pass(3 * SECOND);
-            check(victim.lastExit != null && victim.lastExit.code().equals("data_rolled_back"), "REFUSES", "a stale copy runs");
-            except(List.of(victim)).stream().filter(_ -> random.percent(50)).forEach(RepairMachine::restart);
+            check(SimService.of(victim).lastExit != null && SimService.of(victim).lastExit.code().equals("data_rolled_back"), "REFUSES", "a stale copy runs");
+            except(List.of(victim)).stream().filter(_ -> random.percent(50)).forEach(SimNode::restart);
         }
         victim.replaceVolume(original);
         scene.disturb(List.of());
@@ -90,19 +91,19 @@ final class HistorySimulation {
     /// The copy is from the first election, so it has never seen the other voters run.
     private void startEarlyCopyAfterRemoval() {
         scene.write();
-        world.machines.forEach(RepairMachine::start);
-        world.events.run(world.events.nowNanos() + 60 * SECOND,
-                () -> world.running().stream().noneMatch(member -> member.replica.view().leads()));
+        cluster.machines.forEach(SimNode::start);
+        world.pass(60 * SECOND,
+                () -> cluster.running().stream().noneMatch(member -> member.replica().view().leads()));
         scene.pass(random.scaled(1, SECOND / 20));
-        RepairMember victim = random.pick(world.running());
-        SimDisk copy = victim.machine.disk().copy();
+        SimProcess victim = random.pick(cluster.running());
+        SimDisk copy = victim.node().disk().copy();
         scene.recover();
-        remove(victim.id, except(List.of(victim.machine)));
-        victim.machine.replaceVolume(copy);
-        victim.machine.lastExit = null;
-        victim.machine.start();
+        remove(victim.id(), except(List.of(victim.node())));
+        victim.node().replaceVolume(copy);
+        SimService.of(victim.node()).lastExit = null;
+        victim.node().start();
         scene.pass(5 * SECOND);
-        ExitReason exit = victim.machine.lastExit;
+        ExitReason exit = SimService.of(victim.node()).lastExit;
         check(exit != null && exit.code().equals("member_removed"), "REFUSES", "an early copy of a removed member runs");
         world.coverage.hit("early copy of a removed member");
     }
@@ -110,12 +111,12 @@ final class HistorySimulation {
     private void foundAgain() {
         scene.write();
         scene.recover();
-        List<RepairMachine> majority = leaveBehind(minority());
+        List<SimNode> majority = leaveBehind(minority());
         majority.forEach(machine -> machine.replaceVolume(new SimDisk()));
         serve(majority);
         if (random.percent(50)) {
             // the leftovers start first
-            majority.forEach(RepairMachine::stop);
+            majority.forEach(SimNode::stop);
         }
         meetLeftovers();
         world.coverage.hit("founded again");
@@ -124,16 +125,16 @@ final class HistorySimulation {
     private void rollBackMajority() {
         scene.write();
         scene.recover();
-        List<SimDisk> copies = world.machines.stream().map(machine -> machine.disk().copy()).toList();
-        world.machines.forEach(RepairMachine::restart);
+        List<SimDisk> copies = cluster.machines.stream().map(machine -> machine.disk().copy()).toList();
+        cluster.machines.forEach(SimNode::restart);
         scene.recover();
-        List<RepairMachine> leftovers = minority();
+        List<SimNode> leftovers = minority();
         boolean undoesRemoval = random.percent(50);
         if (undoesRemoval) {
-            remove(random.pick(except(leftovers)).id, leftovers);
+            remove(SimService.of(random.pick(except(leftovers))).id, leftovers);
         }
-        List<RepairMachine> majority = leaveBehind(leftovers);
-        majority.forEach(machine -> machine.replaceVolume(copies.get(world.machines.indexOf(machine))));
+        List<SimNode> majority = leaveBehind(leftovers);
+        majority.forEach(machine -> machine.replaceVolume(copies.get(cluster.machines.indexOf(machine))));
         switch (random.below(4)) {
             case 0 -> serveOnly("a lease grant", new Command.GrantLease(1, 3_600), view -> view.lease(1) != null, majority);
             case 1 -> serveOnly("a new user", new AuthCommand.AddUser("app", new SecretHash(Bytes.EMPTY), true),
@@ -145,38 +146,38 @@ final class HistorySimulation {
         world.coverage.hit(undoesRemoval ? "removal rolled back" : "majority rolled back");
     }
 
-    private void remove(long id, List<RepairMachine> witnesses) {
+    private void remove(long id, List<SimNode> witnesses) {
         scene.await("a removal", () -> {
-            world.running().stream().filter(member -> member.replica.view().leads())
-                    .forEach(leader -> leader.replica.requests().change(new MemberChange.Remove(id), false, _ -> {}));
-            return witnesses.stream().map(RepairMachine::member).allMatch(member -> member != null && member.isRemovedDurably(id));
+            cluster.running().stream().filter(member -> member.replica().view().leads())
+                    .forEach(leader -> leader.replica().requests().change(new MemberChange.Remove(id), false, _ -> {}));
+            return witnesses.stream().map(SimNode::member).allMatch(member -> member != null && member.replica().isRemovedDurably(id));
         });
     }
 
     /// The leftovers have the only data, so the empty cluster must not serve.
     private void foundAgainWithoutWrites() {
-        world.machines.forEach(RepairMachine::start);
-        scene.await("all members", world::isWhole);
-        List<RepairMachine> majority = leaveBehind(minority());
+        cluster.machines.forEach(SimNode::start);
+        scene.await("all members", cluster::isWhole);
+        List<SimNode> majority = leaveBehind(minority());
         majority.forEach(machine -> machine.replaceVolume(new SimDisk()));
-        majority.forEach(RepairMachine::start);
+        majority.forEach(SimNode::start);
         scene.pass(random.scaled(SECOND, 8 * SECOND));
-        world.leftovers.forEach(RepairMachine::start);
-        check(scene.passUntil(5 * SECOND, () -> majority.stream().anyMatch(machine -> machine.lastExit != null)), "REFUSES",
+        cluster.rules.leftovers.forEach(SimNode::start);
+        check(scene.passUntil(5 * SECOND, () -> majority.stream().anyMatch(machine -> SimService.of(machine).lastExit != null)), "REFUSES",
                 "an empty cluster ignores a member with the earlier data");
         world.coverage.hit("empty cluster stopped");
     }
 
     /// The first member of a grown cluster founds it again while the second is down.
     private void foundAgainAlone() {
-        RepairMachine first = world.machines.getFirst();
-        RepairMachine second = world.machines.get(1);
-        world.beginHistory(RepairWorld.foundedBy(1));
-        first.listed = 1;
+        SimNode first = cluster.machines.getFirst();
+        SimNode second = cluster.machines.get(1);
+        cluster.rules.beginHistory(Deployment.foundedBy(1));
+        SimService.of(first).listed = 1;
         first.start();
         scene.await("its first member", () -> isReady(first));
-        requireNonNull(first.member()).replica.requests().change(new MemberChange.Add(second.id, second.url, false), false, _ -> {});
-        second.joins = true;
+        requireNonNull(first.member()).replica().requests().change(new MemberChange.Add(SimService.of(second).id, second.url(), false), false, _ -> {});
+        SimService.of(second).joins = true;
         second.start();
         scene.await("its second member", () -> isReady(second));
         leaveBehind(List.of(second));
@@ -199,8 +200,8 @@ final class HistorySimulation {
         world.coverage.hit("founded again alone");
     }
 
-    private void requireLastingVerdict(RepairMachine machine) {
-        long revision = requireNonNull(machine.member()).replica.revision();
+    private void requireLastingVerdict(SimNode machine) {
+        long revision = requireNonNull(machine.member()).replica().revision();
         scene.pass(SILENCE_NANOS);
         check(refusesAt(revision, machine), "VERDICT_STAYS", "an empty second cluster serves once its witness is silent");
         machine.restart();
@@ -208,12 +209,12 @@ final class HistorySimulation {
         check(refusesAt(revision, machine), "VERDICT_STAYS", "an empty second cluster serves after a restart");
     }
 
-    private static boolean refusesAt(long revision, RepairMachine machine) {
-        return has(machine, Effects.FOUNDED_TWICE) && requireNonNull(machine.member()).replica.revision() == revision;
+    private static boolean refusesAt(long revision, SimNode machine) {
+        return has(machine, Effects.FOUNDED_TWICE) && requireNonNull(machine.member()).replica().revision() == revision;
     }
 
     /// Gives up the earlier data, as the alarm advises.
-    private static void deleteVerdict(RepairMachine machine) {
+    private static void deleteVerdict(SimNode machine) {
         machine.stop();
         try {
             Disk wal = machine.disk().directory("wal");
@@ -225,83 +226,83 @@ final class HistorySimulation {
     }
 
     /// Stops all machines, and returns those that begin another history.
-    private List<RepairMachine> leaveBehind(List<RepairMachine> leftovers) {
-        world.machines.forEach(RepairMachine::stop);
-        world.leftovers.addAll(leftovers);
-        world.beginHistory(world.clusterId());
+    private List<SimNode> leaveBehind(List<SimNode> leftovers) {
+        cluster.machines.forEach(SimNode::stop);
+        cluster.rules.leftovers.addAll(leftovers);
+        cluster.rules.beginHistory(cluster.rules.clusterId());
         scene.forgetWrites();
         return except(leftovers);
     }
 
-    private void serve(List<RepairMachine> majority) {
-        majority.forEach(RepairMachine::start);
+    private void serve(List<SimNode> majority) {
+        majority.forEach(SimNode::start);
         scene.awaitWrites(majority);
-        world.serving.addAll(majority);
+        cluster.rules.serving.addAll(majority);
     }
 
     /// The majority applies one change, and perhaps restarts. It gets no other write until the leftovers have made their claim.
-    private void serveOnly(String what, Command change, Predicate<StoreView> isApplied, List<RepairMachine> majority) {
+    private void serveOnly(String what, Command change, Predicate<StoreView> isApplied, List<SimNode> majority) {
         scene.isWriting = false;
-        majority.forEach(RepairMachine::start);
+        majority.forEach(SimNode::start);
         scene.await("its majority", () -> majority.stream().allMatch(HistorySimulation::isReady));
         scene.repeatOnLeader(what, requests -> requests.write(change, null, _ -> {}),
-                _ -> world.running().stream().allMatch(member -> holds(isApplied, member)));
-        world.serving.addAll(majority);
+                _ -> cluster.running().stream().allMatch(member -> holds(isApplied, member)));
+        cluster.rules.serving.addAll(majority);
         boolean restarts = random.percent(50);
         if (restarts) {
-            majority.forEach(RepairMachine::restart);
+            majority.forEach(SimNode::restart);
             scene.pass(random.between(0, 5 * SECOND));
         }
-        world.leftovers.forEach(RepairMachine::start);
+        cluster.rules.leftovers.forEach(SimNode::start);
         scene.pass(5 * SECOND);
         scene.isWriting = true;
         world.coverage.hit("only " + what + (restarts ? " and a restart" : ""));
     }
 
-    private static boolean holds(Predicate<StoreView> condition, RepairMember member) {
-        try (StoreView view = member.turns.openStore()) {
+    private static boolean holds(Predicate<StoreView> condition, SimProcess member) {
+        try (StoreView view = member.turns().openStore()) {
             return condition.test(view);
         }
     }
 
     private void meetLeftovers() {
-        world.leftovers.forEach(RepairMachine::start);
+        cluster.rules.leftovers.forEach(SimNode::start);
         scene.pass(2 * SECOND);
-        List<RepairMember> leftovers = world.leftovers.stream().map(machine -> requireNonNull(machine.member())).toList();
-        List<Long> hashes = leftovers.stream().map(member -> member.turns.store().hash()).toList();
+        List<SimProcess> leftovers = cluster.rules.leftovers.stream().map(machine -> requireNonNull(machine.member())).toList();
+        List<Long> hashes = leftovers.stream().map(member -> member.turns().store().hash()).toList();
         for (int i = random.below(3); i >= 0; i--) {
-            world.serving.forEach(RepairMachine::start);
-            scene.awaitWrites(world.serving);
+            cluster.rules.serving.forEach(SimNode::start);
+            scene.awaitWrites(cluster.rules.serving);
             scene.pass(3 * SECOND);
-            check(world.running().stream().allMatch(member -> has(member.machine, Effects.SECOND_CLUSTER)), "REPORTS_BOTH",
+            check(cluster.running().stream().allMatch(member -> has(member.node(), Effects.SECOND_CLUSTER)), "REPORTS_BOTH",
                     "a member does not report the second cluster");
-            world.serving.stream().filter(_ -> random.percent(60)).forEach(RepairMachine::restart);
+            cluster.rules.serving.stream().filter(_ -> random.percent(60)).forEach(SimNode::restart);
         }
-        scene.awaitWrites(world.serving);
-        check(world.running().containsAll(leftovers) && leftovers.stream().allMatch(member -> member.replica.leader() == 0)
-                && hashes.equals(leftovers.stream().map(member -> member.turns.store().hash()).toList()), "KEPT_APART",
+        scene.awaitWrites(cluster.rules.serving);
+        check(cluster.running().containsAll(leftovers) && leftovers.stream().allMatch(member -> member.replica().leader() == 0)
+                && hashes.equals(leftovers.stream().map(member -> member.turns().store().hash()).toList()), "KEPT_APART",
                 "a member with the earlier history has exited, has a leader, or has another store");
-        world.leftovers.forEach(RepairMachine::stop);
+        cluster.rules.leftovers.forEach(SimNode::stop);
         scene.pass(SILENCE_NANOS);
-        check(world.serving.stream().noneMatch(machine -> has(machine, Effects.SECOND_CLUSTER)), "REPORTS_BOTH",
+        check(cluster.rules.serving.stream().noneMatch(machine -> has(machine, Effects.SECOND_CLUSTER)), "REPORTS_BOTH",
                 "the alarm outlasts its cause");
     }
 
-    private List<RepairMachine> minority() {
-        return scene.pick(1 + random.below((world.machines.size() - 1) / 2));
+    private List<SimNode> minority() {
+        return scene.pick(1 + random.below((cluster.machines.size() - 1) / 2));
     }
 
-    private List<RepairMachine> except(List<RepairMachine> machines) {
-        return world.machines.stream().filter(machine -> !machines.contains(machine)).toList();
+    private List<SimNode> except(List<SimNode> machines) {
+        return cluster.machines.stream().filter(machine -> !machines.contains(machine)).toList();
     }
 
-    private static boolean isReady(RepairMachine machine) {
-        RepairMember member = machine.member();
-        return member != null && member.replica.isReady();
+    private static boolean isReady(SimNode machine) {
+        SimProcess member = machine.member();
+        return member != null && member.replica().isReady();
     }
 
-    private static boolean has(RepairMachine machine, Effects effects) {
-        RepairMember member = machine.member();
-        return member != null && member.replica.conditions().has(effects);
+    private static boolean has(SimNode machine, Effects effects) {
+        SimProcess member = machine.member();
+        return member != null && member.replica().conditions().has(effects);
     }
 }

@@ -9,14 +9,14 @@ import java.io.UncheckedIOException;
 
 /// Stands in for a cluster without clients, while the simulated machines run another one. Such a cluster writes only marks.
 final class IdleWriter {
-    private final RepairWorld world;
+    private final World world;
     private final SimBackup backup;
     private final ArchivedTimeline timeline;
     private final long index;
     private String lastMark = "";
     private boolean isStopped;
 
-    IdleWriter(RepairWorld world, SimBackup backup, long timelineId) {
+    IdleWriter(World world, SimBackup backup, long timelineId) {
         this.world = world;
         this.backup = backup;
         SimTarget files = new SimTarget(world, backup.files, () -> SimTarget.TargetFault.NONE, _ -> {});
@@ -33,7 +33,7 @@ final class IdleWriter {
             backup.files.remove(lastMark);
             lastMark = timeline.path(new CompletionMark(index, world.wallClock().toEpochMilli()).name());
             backup.files.put(lastMark, new byte[0]);
-            world.events.after(2 * RepairWorld.SECOND, this::run);
+            world.events.after(2 * RunParameters.SECOND, this::run);
         }
     }
 

@@ -37,6 +37,7 @@ final class IndexFaults {
         if (directory != null && file != null && file.size() > 0) {
             List<byte[]> contents = earlier.computeIfAbsent(node.id(), _ -> new ArrayList<>());
             byte[] content = file.content();
+            node.cancelPowerCut();
             world.coverage.hit("INDEX_FILE " + spoil(directory, content.clone(), contents, random));
             contents.add(content);
         }

@@ -1,7 +1,7 @@
 package dev.raftd.simulation;
 
-import static dev.raftd.simulation.RepairWorld.SECOND;
-import static dev.raftd.simulation.RepairWorld.check;
+import static dev.raftd.simulation.BrokenInvariant.check;
+import static dev.raftd.simulation.RunParameters.SECOND;
 
 import dev.raftd.server.start.process.ExitReason;
 import dev.raftd.server.store.members.MemberChange;
@@ -28,45 +28,44 @@ public final class LifeCycleSimulation {
     private static final int EPISODES = 3;
     private static final long FENCE = 42;
 
-    private final RepairWorld world;
+    private final Deployment cluster;
+    private final World world;
     private final SeededRandom random;
     private final RepairScene scene;
     private final PlaceFaults places;
     private final boolean repairs;
     private long lastId = 100;
 
-    private LifeCycleSimulation(RepairWorld world, boolean repairs) {
-        this.world = world;
+    private LifeCycleSimulation(Deployment cluster, boolean repairs) {
+        this.cluster = cluster;
+        world = cluster.world;
         this.repairs = repairs;
         random = world.random.fork("episodes");
-        scene = new RepairScene(world, random);
-        places = new PlaceFaults(world, scene, random);
-        world.machines.forEach(machine -> machine.repairsItself = repairs);
+        scene = new RepairScene(cluster, random);
+        places = new PlaceFaults(cluster, scene, random);
+        cluster.machines.forEach(machine -> SimService.of(machine).repairsItself = repairs);
     }
 
     public static SimulationResult run(long seed) {
-        SimulationLogging.disable();
-        RepairWorld world = new RepairWorld(seed, List.of(3), 2 << 10);
-        world.copy = (seed & 2) == 0 ? null : new SimCopy(world);
-        world.backup = (seed & 4) == 0 ? null : new SimBackup(world);
-        try (SimFibers _ = world.copy == null ? null : world.copy.fibers; SimFibers _ = world.backup == null ? null : world.backup.fibers) {
-            SimulationResult result = world.run(new LifeCycleSimulation(world, (seed & 1) != 0)::play);
-            SimulationResult histories = result.violation() == null && (seed & 7) == 0 ? HistorySimulation.run(seed) : result;
-            return histories.violation() == null ? result : histories;
-        }
+        Deployment cluster = new Deployment(seed, List.of(3), 2 << 10);
+        cluster.copy = (seed & 2) == 0 ? null : new SimCopy(cluster);
+        cluster.backup = (seed & 4) == 0 ? null : new SimBackup(cluster);
+        SimulationResult result = cluster.world.run(new LifeCycleSimulation(cluster, (seed & 1) != 0)::play);
+        SimulationResult histories = result.violation() == null && (seed & 7) == 0 ? HistorySimulation.run(seed) : result;
+        return histories.violation() == null ? result : histories;
     }
 
     private void play() {
         scene.write();
-        if (!repairs && (world.copy != null || random.percent(30))) {
-            world.beginHistory(RepairWorld.foundedBy(1));
-            world.machines.getFirst().listed = 1;
-            growFrom(world.machines.getFirst());
+        if (!repairs && (cluster.copy != null || random.percent(30))) {
+            cluster.rules.beginHistory(Deployment.foundedBy(1));
+            SimService.of(cluster.machines.getFirst()).listed = 1;
+            growFrom(cluster.machines.getFirst());
         }
         disturb();
         for (int i = 0; i < EPISODES; i++) {
-            RepairMachine machine = random.pick(world.machines);
-            switch (random.below(world.copy == null ? 8 : 7)) {
+            SimNode machine = random.pick(cluster.machines);
+            switch (random.below(cluster.copy == null ? 8 : 7)) {
                 case 0 -> loseVolume(machine);
                 case 1 -> damageVolume(machine);
                 case 2 -> attachOtherVolume(scene.pick(2));
@@ -86,11 +85,11 @@ public final class LifeCycleSimulation {
         places.returnDirectories();
         scene.recover();
         places.awaitEndOfConditions();
-        if (!repairs && world.copy == null) {
-            FoundingFaults foundings = new FoundingFaults(world, scene, random);
+        if (!repairs && cluster.copy == null) {
+            FoundingFaults foundings = new FoundingFaults(cluster, scene, random);
             foundings.abandonRestore();
             disturb();
-            if (world.backup == null) {
+            if (cluster.backup == null) {
                 foundings.replaceInPlace();
                 disturb();
             }
@@ -102,30 +101,30 @@ public final class LifeCycleSimulation {
         scene.recover();
     }
 
-    private void loseVolume(RepairMachine machine) {
+    private void loseVolume(SimNode machine) {
         machine.replaceVolume(new SimDisk());
         if (!repairs) {
-            world.allowStartUnlessAnnounced(machine.id);
+            cluster.rules.allowStartUnlessAnnounced(SimService.of(machine).id);
         }
-        if (world.copy != null && machine.listed == 1) {
+        if (cluster.copy != null && SimService.of(machine).listed == 1) {
             // after a switch, the fence must stop the import even if no member can call
-            world.separate(machine);
-            world.copy.source.rules.setAlarm(FENCE, true);
+            world.net.isolate(machine);
+            cluster.copy.source.rules.setAlarm(FENCE, true);
             expectRefusal("source_fenced", machine);
-            world.copy.source.rules.setAlarm(FENCE, false);
-            world.separated.clear();
+            cluster.copy.source.rules.setAlarm(FENCE, false);
+            world.net.heal();
         }
         replaceAfter("data_missing", machine);
     }
 
-    private void damageVolume(RepairMachine machine) {
+    private void damageVolume(SimNode machine) {
         machine.stop();
         machine.disk().replace("identity", new byte[]{1});
         replaceAfter("corrupt", machine);
     }
 
-    private void attachOtherVolume(List<RepairMachine> pair) {
-        RepairMachine machine = pair.getFirst();
+    private void attachOtherVolume(List<SimNode> pair) {
+        SimNode machine = pair.getFirst();
         machine.stop();
         SimDisk own = machine.disk().copy();
         machine.replaceVolume(pair.getLast().disk().copy());
@@ -133,78 +132,78 @@ public final class LifeCycleSimulation {
         machine.replaceVolume(own);
     }
 
-    private void forceNewCluster(RepairMachine survivor) {
+    private void forceNewCluster(SimNode survivor) {
         // the survivor takes part in every commit from here on, so its log has all acknowledged writes
         random.pick(othersThan(survivor)).stop();
         scene.pass(5 * SECOND);
         othersThan(survivor).forEach(lost -> lost.replaceVolume(new SimDisk()));
         survivor.stop();
-        world.beginHistory(random.between(1, Long.MAX_VALUE - 1));
-        survivor.forcesNewCluster = true;
+        cluster.rules.beginHistory(random.between(1, Long.MAX_VALUE - 1));
+        SimService.of(survivor).forcesNewCluster = true;
         growFrom(survivor);
     }
 
-    private void growFrom(RepairMachine first) {
-        first.disk().crashAt(first.disk().operations() + random.scaled(1, 200));
+    private void growFrom(SimNode first) {
+        first.cutPowerAfter(random.scaled(1, 200));
         first.start();
         scene.await("its first member", () -> first.member() != null);
-        first.forcesNewCluster = false;
+        SimService.of(first).forcesNewCluster = false;
         if (!repairs) {
-            othersThan(first).forEach(added -> admit(added, new MemberChange.Add(++lastId, added.url, false)));
+            othersThan(first).forEach(added -> admit(added, new MemberChange.Add(++lastId, added.url(), false)));
 
         }
     }
 
-    private void replaceAfter(String code, RepairMachine machine) {
+    private void replaceAfter(String code, SimNode machine) {
         if (!repairs) {
             expectRefusal(code, machine);
             machine.replaceVolume(new SimDisk());
-            admit(machine, new MemberChange.Replace(machine.id, ++lastId, machine.url));
+            admit(machine, new MemberChange.Replace(SimService.of(machine).id, ++lastId, machine.url()));
         }
     }
 
-    private void expectRefusal(String code, RepairMachine machine) {
-        machine.lastExit = null;
+    private void expectRefusal(String code, SimNode machine) {
+        SimService.of(machine).lastExit = null;
         machine.start();
         scene.pass(3 * SECOND);
-        check(Optional.ofNullable(machine.lastExit).map(ExitReason::code).equals(Optional.of(code)), "REFUSES",
-                machine.name + " does not exit with " + code);
+        check(Optional.ofNullable(SimService.of(machine).lastExit).map(ExitReason::code).equals(Optional.of(code)), "REFUSES",
+                machine.name() + " does not exit with " + code);
     }
 
     /// The new member is started before the change is committed, and exits until then.
-    private void admit(RepairMachine machine, MemberChange change) {
-        machine.id = lastId;
-        machine.listed = world.machines.size();
-        if (world.copy == null && random.percent(30)) {
+    private void admit(SimNode machine, MemberChange change) {
+        SimService.of(machine).id = lastId;
+        SimService.of(machine).listed = cluster.machines.size();
+        if (cluster.copy == null && random.percent(30)) {
             // a founder does not wait for silent members
-            world.machines.forEach(each -> each.disk().crashAt(Long.MAX_VALUE));
-            scene.await("the addition of " + machine.name, () -> {
+            cluster.machines.forEach(SimNode::cancelPowerCut);
+            scene.await("the addition of " + machine.name(), () -> {
                 propose(change);
-                return !world.running().isEmpty()
-                        && world.running().stream().allMatch(member -> member.replica.view().isMember(machine.id));
+                return !cluster.running().isEmpty()
+                        && cluster.running().stream().allMatch(member -> member.replica().view().isMember(SimService.of(machine).id));
             });
-            machine.joins = false;
+            SimService.of(machine).joins = false;
             expectRefusal("wrong_cluster", machine);
             machine.stop();
         }
-        machine.joins = true;
-        machine.disk().crashAt(machine.disk().operations() + random.scaled(1, 100));
+        SimService.of(machine).joins = true;
+        machine.cutPowerAfter(random.scaled(1, 100));
         machine.start();
-        scene.await("the new member " + machine.name, () -> {
+        scene.await("the new member " + machine.name(), () -> {
             propose(change);
-            return world.running().stream().anyMatch(member -> member.id == machine.id && member.replica.isReady());
+            return cluster.running().stream().anyMatch(member -> member.id() == SimService.of(machine).id && member.replica().isReady());
         });
     }
 
     private void propose(MemberChange change) {
-        for (RepairMember member : world.running()) {
-            if (member.replica.view().leads() && !member.replica.view().isMember(change.id())) {
-                member.replica.requests().change(change, false, _ -> {});
+        for (SimProcess member : cluster.running()) {
+            if (member.replica().view().leads() && !member.replica().view().isMember(change.id())) {
+                member.replica().requests().change(change, false, _ -> {});
             }
         }
     }
 
-    private List<RepairMachine> othersThan(RepairMachine machine) {
-        return world.machines.stream().filter(other -> !other.equals(machine)).toList();
+    private List<SimNode> othersThan(SimNode machine) {
+        return cluster.machines.stream().filter(other -> !other.equals(machine)).toList();
     }
 }

@@ -30,6 +30,8 @@ final class LogRules {
     }
 
     private final World world;
+    private final StoreRules stores;
+    private final List<ClientRules> clients;
 
     private final Map<SimProcess, ObservedProcess> processes = new HashMap<>();
     /// Each member's durable log, up to the last acknowledged entry.
@@ -37,11 +39,14 @@ final class LogRules {
     private final Map<Long, Long> leaders = new HashMap<>();
     /// The hash of the log up to an entry, by index and term.
     private final LongMap prefixHashes = new LongMap();
-    private final ObservedLog committed = new ObservedLog();
+    private final ObservedLog committed;
     /// The last index that the leader of each term committed.
     private final TreeMap<Long, Long> commitsByTerm = new TreeMap<>(Map.of(0L, 0L));
 
-    LogRules(World world) {
+    LogRules(World world, ObservedLog committed, StoreRules stores, List<ClientRules> clients) {
+        this.committed = committed;
+        this.stores = stores;
+        this.clients = clients;
         this.world = world;
         prefixHashes.put(key(0, 0), 1);
     }
@@ -146,7 +151,7 @@ final class LogRules {
         prefixHashes.put(key(e.index(), e.term()), hash);
         observed.log.append(e.term());
         if (e.term() == observed.term && process.isLeader()) {
-            world.leases.proposed(process, e);
+            clients.forEach(client -> client.proposed(process, e));
         }
         if (e.type() != EntryType.NORMAL) {
             observed.changes.addLast(e.index());
@@ -187,7 +192,7 @@ final class LogRules {
                 ? entries.getFirst()
                 : null;
         if (entry != null) {
-            world.rules.stores.committed(entry);
+            stores.committed(entry);
         }
         if (status.state() == StateType.LEADER) {
             requireQuorum(process, observed, index, term);

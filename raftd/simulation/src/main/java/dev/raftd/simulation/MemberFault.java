@@ -59,7 +59,7 @@ final class MemberFault {
     }
 
     void begin() {
-        world.coverage.hit("trouble " + kind + " " + Nemesis.role(node));
+        world.coverage.hit("trouble " + kind + " " + node.role());
         world.trace.line(node.id(), "has the fault " + kind);
         switch (kind) {
             case SLOW_DISK -> node.device().slow(FOREVER);

@@ -5,7 +5,6 @@ import dev.raftd.api.MembersResponse;
 import dev.raftd.api.Outcome;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.server.base.reply.Result;
-import dev.raftd.server.replica.host.Bootstrap;
 import dev.raftd.server.store.members.MemberChange;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,9 +14,19 @@ final class MembershipFaults {
     private static final int NODES_MAX = 12;
     private static final int MEMBERS_MAX = 7;
 
-    private final World world;
+    /// Provides the machines of new members.
+    interface Machines {
+        /// Adds a machine with the next number, which is also its member's id.
+        ///
+        /// @param peerUrls the present members
+        SimNode add(Map<Long, String> peerUrls);
+    }
 
-    MembershipFaults(World world) {
+    private final World world;
+    private final Machines machines;
+
+    MembershipFaults(World world, Machines machines) {
+        this.machines = machines;
         this.world = world;
     }
 
@@ -73,12 +82,9 @@ final class MembershipFaults {
     }
 
     private void add(SimProcess leader, SeededRandom random) {
-        long id = world.nodes.lastKey() + 1;
-        MemberChange request = randomAddOrReplace(leader, id, random);
-        Map<Long, String> urls = urls(leader);
-        urls.put(id, SimProcess.url(id));
-        SimNode node = new SimNode(world, id, Bootstrap.joining(urls));
-        world.nodes.put(id, node);
+        SimNode node = machines.add(urls(leader));
+        long id = node.id();
+        MemberChange request = randomAddOrReplace(leader, id, node.url(), random);
         leader.requests().change(request, false, response -> {
             check("added", response, id, MembershipRole.MEMBER);
             boolean mayHaveBeenAdded = !(response instanceof Result.Failed<MembersResponse> failed)
@@ -91,10 +97,10 @@ final class MembershipFaults {
         node.startAfter(8 * world.parameters.electionNanos());
     }
 
-    private static MemberChange randomAddOrReplace(SimProcess leader, long id, SeededRandom random) {
+    private static MemberChange randomAddOrReplace(SimProcess leader, long id, String url, SeededRandom random) {
         return random.percent(30)
-                ? new MemberChange.Replace(random.pick(leader.turns().conf().voters()), id, SimProcess.url(id))
-                : new MemberChange.Add(id, SimProcess.url(id), random.percent(50));
+                ? new MemberChange.Replace(random.pick(leader.turns().conf().voters()), id, url)
+                : new MemberChange.Add(id, url, random.percent(50));
     }
 
     private static Map<Long, String> urls(SimProcess leader) {

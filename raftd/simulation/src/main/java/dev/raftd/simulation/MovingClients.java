@@ -1,8 +1,8 @@
 package dev.raftd.simulation;
 
+import static dev.raftd.simulation.BrokenInvariant.check;
 import static dev.raftd.simulation.CopyScene.propose;
-import static dev.raftd.simulation.RepairWorld.SECOND;
-import static dev.raftd.simulation.RepairWorld.check;
+import static dev.raftd.simulation.RunParameters.SECOND;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
@@ -69,7 +69,7 @@ final class MovingClients {
         if (renewsOnSource) {
             renewOnSource();
         }
-        List<RepairMember> running = scene.world.running().stream().filter(member -> member.driver().hasSource()).toList();
+        List<SimProcess> running = scene.cluster.running().stream().filter(member -> FullDaemon.driver(member).hasSource()).toList();
         if (usesCopy && !running.isEmpty()) {
             use(random.pick(running));
             intrude(random.pick(running));
@@ -87,7 +87,7 @@ final class MovingClients {
         }
     }
 
-    private void use(RepairMember member) {
+    private void use(SimProcess member) {
         switch (random.below(12)) {
             case 0 -> grant(member);
             case 1, 2, 3 -> renew(member);
@@ -99,18 +99,18 @@ final class MovingClients {
     }
 
     /// Sends a write that the source forbids, if the copy's users still allow it.
-    private void intrude(RepairMember member) {
+    private void intrude(SimProcess member) {
         SourceHistory history = scene.source.history();
         SourceHistory.UserMark before = history.userMark();
         Write write = Write.put(Bytes.utf8("intruder-" + before.commands()), Bytes.EMPTY);
-        try (StoreView own = member.replica.store(); StoreView original = history.view()) {
+        try (StoreView own = member.replica().store(); StoreView original = history.view()) {
             String name = "user-" + random.below(2);
             Requester intruder = own.auth().isEnabled() ? new Requester.User(name, own.auth().revision()) : Requester.ANONYMOUS;
             if (!original.auth().isEnabled() || original.auth().isRoot(name) || own.authorize(intruder, Requirement.of(write)) != null) {
                 return;
             }
             scene.world.coverage.hit("intruder");
-            member.replica.requests().write(intruder, write, null, _ -> {
+            member.replica().requests().write(intruder, write, null, _ -> {
                 try (StoreView after = history.view()) {
                     check(after.get(Bytes.utf8("intruder-" + before.commands())) == null
                             || !history.userMark().version().equals(before.version()), "NO_INTRUDER",
@@ -118,10 +118,10 @@ final class MovingClients {
                 }
             });
         }
-        member.machine.run(member::work);
+        member.wakeLoop();
     }
 
-    private void put(RepairMember member) {
+    private void put(SimProcess member) {
         Bytes key = Bytes.utf8("acknowledged-" + ++serial);
         Write write = new Write(List.of(),
                 List.of(new Operation.Put(key, key), new Operation.Delete(KeyRange.of(Bytes.utf8("key-a")), true)), List.of());
@@ -138,12 +138,12 @@ final class MovingClients {
         });
     }
 
-    private void acknowledge(RepairMember member, Bytes key, WriteResult result) {
+    private void acknowledge(SimProcess member, Bytes key, WriteResult result) {
         long revision = result instanceof WriteResult.WriteRefused ? 0 : result.revision();
         answers.put(key, revision);
         acknowledgedRevision = Math.max(acknowledgedRevision, revision);
         scene.world.coverage.hit("write acknowledged: " + CopyScene.status(member).state());
-        try (StoreView view = member.replica.store()) {
+        try (StoreView view = member.replica().store()) {
             checkAnswer(view, key, revision);
         }
     }
@@ -154,7 +154,7 @@ final class MovingClients {
                 "the put of " + key + " was answered with revision " + revision + ", but the store has " + kv);
     }
 
-    private void grant(RepairMember member) {
+    private void grant(SimProcess member) {
         Command.GrantLease grant = new Command.GrantLease(FORGOTTEN_LEASE + ++serial, 3 + random.below(8));
         long sentNanos = now();
         propose(member, grant, result -> {
@@ -165,21 +165,21 @@ final class MovingClients {
     }
 
     @SuppressWarnings("NullAway") // it does not see that the type argument is nullable
-    private void renew(RepairMember member) {
+    private void renew(SimProcess member) {
         List<Long> alive = promisedNanos.keySet().stream().filter(id -> id != FORGOTTEN_LEASE && isPromised(id)).limit(3).toList();
         if (alive.isEmpty()) {
             return;
         }
         long id = random.pick(alive);
         long sentNanos = now();
-        RepairMember leader = scene.leaders().findFirst().orElse(member);
-        leader.replica.requests().lease(id, true, result -> {
+        SimProcess leader = scene.leaders().findFirst().orElse(member);
+        leader.replica().requests().lease(id, true, result -> {
             if (result instanceof Result.Ok<LeaseTime>(LeaseTime time)) {
                 check(time != null || !isPromised(id), "LEASE_KEPT", "lease " + id + " cannot be renewed");
                 promise(id, sentNanos, time == null ? 0 : time.grantedSeconds());
             }
         });
-        leader.machine.run(leader::work);
+        leader.wakeLoop();
     }
 
     private void promise(long lease, long sinceNanos, long seconds) {
@@ -192,7 +192,7 @@ final class MovingClients {
         return promisedNanos.getOrDefault(lease, 0L) > now();
     }
 
-    private void read(RepairMember member) {
+    private void read(SimProcess member) {
         long completed = acknowledgedRevision;
         CopyScene.read(member, result -> {
             if (result instanceof Result.Ok<StoreView>(StoreView current)) {

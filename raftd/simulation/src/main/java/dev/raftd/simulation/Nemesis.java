@@ -2,23 +2,33 @@ package dev.raftd.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
-/// Injects the planned faults.
+/// Injects faults: those of a plan, or single ones for a scenario's script.
 final class Nemesis {
     private static final long MILLIS = RunParameters.MILLIS;
 
     private final World world;
     private final MembershipFaults membership;
-    private final SimReader reader;
+    private final Consumer<SimProcess> reader;
     private final NetFaults net;
     private final DiskFaults disks;
     private final DataLosses losses;
     private final IndexFaults indexes;
+    private int strikes;
 
+    /// For a scenario that has clients and changes of membership of its own.
     Nemesis(World world) {
+        this(world, _ -> {}, _ -> {
+            throw new IllegalStateException("this scenario adds its members itself");
+        });
+    }
+
+    /// @param reader sends a read to a leader that is about to be paused
+    Nemesis(World world, Consumer<SimProcess> reader, MembershipFaults.Machines machines) {
         this.world = world;
-        membership = new MembershipFaults(world);
-        reader = new SimReader(world);
+        membership = new MembershipFaults(world, machines);
+        this.reader = reader;
         net = new NetFaults(world);
         disks = new DiskFaults(world);
         losses = new DataLosses(world);
@@ -27,6 +37,32 @@ final class Nemesis {
 
     void schedule(List<PlannedFault> plan) {
         plan.forEach(fault -> world.events.at(fault.atNanos(), () -> inject(fault)));
+    }
+
+    /// Allows faults, and injects one of the run's kinds within the next tick, so that it can meet a sync in progress.
+    void strike(SeededRandom random) {
+        world.resumeFaults();
+        List<FaultKind> kinds = world.parameters.faults().enabled().stream().filter(FaultKind::isEvent).toList();
+        if (!kinds.isEmpty()) {
+            long delayNanos = random.between(0, world.parameters.tickMillis() * MILLIS);
+            PlannedFault fault = new PlannedFault(strikes++, world.events.nowNanos() + delayNanos, random.pick(kinds),
+                    random.scaled(1, 40) * world.parameters.electionNanos() / 10, random.nextLong());
+            world.faultAfter(delayNanos, () -> inject(fault));
+        }
+    }
+
+    /// Corrupts durable data of a machine, whose member may stop for good.
+    void damage(SimNode node, SeededRandom random) {
+        node.trace("gets a damaged sector");
+        disks.damageSector(node, random);
+    }
+
+    /// Ends the faults and their effects, but starts no machine.
+    void healAll() {
+        world.endFaults();
+        world.net.endNoise();
+        world.net.heal();
+        world.nodes.values().forEach(Nemesis::repair);
     }
 
     /// Stops injecting faults, and halts members that lost their data.
@@ -64,24 +100,8 @@ final class Nemesis {
         return leader != null ? leader.node() : random.pick(List.copyOf(world.nodes.values()));
     }
 
-    static String role(SimNode node) {
-        SimProcess process = node.process();
-        if (process == null || !process.isServing()) {
-            return switch (node.state()) {
-                case DOWN, UP -> "down";
-                case STARTING -> "recovering";
-                case HALTED -> "halted";
-            };
-        }
-        return switch (process.turns().status().state()) {
-            case LEADER -> "leader";
-            case FOLLOWER -> "follower";
-            case CANDIDATE, PRE_CANDIDATE -> "candidate";
-        };
-    }
-
     private void countFault(PlannedFault fault, SimNode node) {
-        world.coverage.hit(fault.kind() + " " + role(node));
+        world.coverage.hit(fault.kind() + " " + node.role());
     }
 
     private void kill(SimNode node, PlannedFault fault) {
@@ -124,12 +144,12 @@ final class Nemesis {
 
     /// Suspends a process. A leader is usually sent a read first, so that it is suspended while it waits for responses.
     private void pause(SimNode node, long nanos, SeededRandom random) {
-        world.coverage.hit("PAUSE " + role(node));
+        world.coverage.hit("PAUSE " + node.role());
         SimProcess process = node.process();
         if (process != null && process.isServing() && process.isLeader() && random.percent(75)) {
             long election = world.parameters.electionNanos();
             long pauseNanos = random.percent(50) ? nanos : random.between(election, 5 * election / 2);
-            reader.read(process);
+            reader.accept(process);
             world.faultAfter(random.between(0, 2 * (world.parameters.network().delayNanos() + world.parameters.network().jitterNanos())),
                     () -> node.pause(pauseNanos));
         } else if (process != null) {
@@ -140,11 +160,16 @@ final class Nemesis {
     /// Repairs these members' disks, resumes the paused members, and starts the stopped ones.
     void heal(List<SimNode> nodes) {
         for (SimNode node : nodes) {
-            node.resume();
-            node.device().heal();
-            node.bytesMax(Long.MAX_VALUE);
+            repair(node);
             node.start();
         }
+    }
+
+    private static void repair(SimNode node) {
+        node.resume();
+        node.device().heal();
+        node.bytesMax(Long.MAX_VALUE);
+        node.cancelPowerCut();
     }
 
     List<SimNode> activeNodes() {

@@ -22,7 +22,7 @@ final class NetFaults {
         long b = ids.get(1);
         long nanos = fault.durationNanos();
         if (fault.kind() != FaultKind.PARTITION) {
-            world.coverage.hit(fault.kind() + " " + Nemesis.role(world.node(a)));
+            world.coverage.hit(fault.kind() + " " + world.node(a).role());
         }
         switch (fault.kind()) {
             case PARTITION -> partition(ids, nanos, random);
@@ -54,7 +54,7 @@ final class NetFaults {
             case 1 -> world.net.isolate(ids.getFirst(), nanos);
             case 2 -> {
                 SimProcess leader = world.leader();
-                world.net.isolate(leader == null ? ids.getFirst() : leader.id(), nanos);
+                world.net.isolate(leader == null ? ids.getFirst() : leader.node().id(), nanos);
             }
             // two halves that are cut off from each other, and one member that reaches both
             default -> split(ids.subList(1, ids.size()), (ids.size() - 1) / 2, nanos);
@@ -79,8 +79,8 @@ final class NetFaults {
     }
 
     private @Nullable SimLink link(long from, long to) {
-        SimProcess process = world.node(from).process();
-        return process != null && process.isServing() ? process.transport().link(to) : null;
+        SimProcess process = world.node(from).member();
+        return process == null ? null : process.transport().linkTo(world.node(to));
     }
 
     private void reset(long from, long to) {

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Injects latency and faults into a member's disk operations.
 final class NodeDisk implements SimDisk.Device {
+    private static final long STALL_STEP_NANOS = 100 * RunParameters.MILLIS;
+
     private final World world;
     private final SimNode node;
     private final SeededRandom random;
@@ -23,6 +25,7 @@ final class NodeDisk implements SimDisk.Device {
     private long stalledUntilNanos;
     private long slowUntilNanos;
     private int repairs;
+    private int syncs;
 
     NodeDisk(World world, SimNode node) {
         this.world = world;
@@ -99,7 +102,7 @@ final class NodeDisk implements SimDisk.Device {
     public int writing(int length) throws IOException {
         SimProcess process = node.process();
         if (process != null && process.isServing()) {
-            world.rules.beforeWriting(process);
+            world.observer.beforeWriting(process);
         }
         if (failWrite) {
             failWrite = false;
@@ -138,8 +141,18 @@ final class NodeDisk implements SimDisk.Device {
         if (syncAction != null && syncAction.getAsBoolean()) {
             syncAction = null;
         }
-        int repairsBefore = repairs;
-        world.events.sleep(latencyNanos(), () -> process.isAlive() && repairs == repairsBefore);
+        if (!world.fibers.isInFiber()) {
+            int repairsBefore = repairs;
+            syncs++;
+            try {
+                world.events.sleep(latencyNanos(), () -> process.isAlive() && repairs == repairsBefore);
+            } finally {
+                syncs--;
+            }
+        } else if (!process.isServing()) {
+            // once the member runs, a fiber that slept here could hold a lock that an event needs
+            sleepInFiber(latencyNanos());
+        }
         if (!process.isAlive() || world.events.isStopped()) {
             throw new SimDisk.Crash();
         }
@@ -147,6 +160,18 @@ final class NodeDisk implements SimDisk.Device {
             failSync = false;
             throw failed("sync");
         }
+    }
+
+    private void sleepInFiber(long nanos) {
+        int repairsBefore = repairs;
+        for (long left = nanos; left > 0 && repairs == repairsBefore; left -= STALL_STEP_NANOS) {
+            world.fibers.sleep(Math.min(left, STALL_STEP_NANOS));
+        }
+    }
+
+    /// Whether an event waits for a sync, and may hold a lock.
+    boolean isSyncing() {
+        return syncs > 0;
     }
 
     private long latencyNanos() {

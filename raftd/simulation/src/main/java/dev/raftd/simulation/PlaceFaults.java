@@ -1,74 +1,76 @@
 package dev.raftd.simulation;
 
-import static dev.raftd.simulation.RepairWorld.SECOND;
-import static dev.raftd.simulation.RepairWorld.check;
+import static dev.raftd.simulation.BrokenInvariant.check;
+import static dev.raftd.simulation.RunParameters.SECOND;
 import static java.util.Objects.requireNonNull;
 
 import dev.raftd.server.lifecycle.incarnation.Occupant.Presence;
-import dev.raftd.server.start.settings.Address;
 import dev.raftd.server.store.log.AddressFiles;
 import dev.raftd.server.store.members.MemberChange;
 import dev.raftd.simulation.disk.SimDisk;
 import dev.raftd.why.CauseCode;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
 /// The episodes of a [LifeCycleSimulation] in which machines are moved or cloned, or a running member loses its directory.
 final class PlaceFaults {
-    private final RepairWorld world;
+    private final Deployment cluster;
+    private final World world;
     private final RepairScene scene;
     private final SeededRandom random;
     private final ConditionRules conditions;
     private long lastAddress = 10;
 
-    PlaceFaults(RepairWorld world, RepairScene scene, SeededRandom random) {
-        this.world = world;
+    PlaceFaults(Deployment cluster, RepairScene scene, SeededRandom random) {
+        this.cluster = cluster;
+        world = cluster.world;
         this.scene = scene;
         this.random = random;
-        conditions = new ConditionRules(world);
-        world.checksPlaces = true;
-        world.unusedAddresses = random.pick(List.of(Presence.NO_MEMBER, Presence.SILENT));
+        conditions = new ConditionRules(cluster);
+        cluster.checksPlaces = true;
+        cluster.unusedAddresses = random.pick(List.of(Presence.NO_MEMBER, Presence.SILENT));
     }
 
     /// Machines restart at new addresses, or at each other's.
     void move() {
-        List<RepairMachine> moved = scene.pick(1 + random.below(3));
-        List<Address> former = moved.stream().map(RepairMachine::address).toList();
+        List<SimNode> moved = scene.pick(1 + random.below(3));
+        List<String> former = moved.stream().map(SimNode::url).toList();
         boolean rotates = moved.size() > 1 && random.percent(30);
         settle();
         for (int i = 0; i < moved.size(); i++) {
             moved.get(i).moveTo(rotates ? former.get((i + 1) % moved.size()) : newAddress());
         }
-        moved.forEach(RepairMachine::start);
+        moved.forEach(SimNode::start);
         scene.pass(5 * SECOND);
         check(moved.stream().allMatch(machine -> hasAlarm(machine, CauseCode.MEMBER_MOVED)), "KNOWS_ITS_PLACE", "a move is not reported");
         conditions.checkReports(moved);
-        if (moved.size() == world.machines.size()) {
+        if (moved.size() == cluster.machines.size()) {
             check(leaders().isEmpty(), "NO_REGROUPING", "members that may be copies elect a leader");
-        } else if (rotates || world.unusedAddresses == Presence.NO_MEMBER) {
+        } else if (rotates || cluster.unusedAddresses == Presence.NO_MEMBER) {
             scene.awaitCommit();
         }
-        moved.forEach(machine -> new AddressFiles(machine.disk()).confirmMove(
-                machine.listed == 1 ? moved.stream().map(each -> each.url).toList() : List.of()));
+        moved.forEach(machine -> machine.operate(() -> new AddressFiles(machine.disk())
+                .confirmMove(SimService.of(machine).listed == 1 ? moved.stream().map(SimNode::url).toList() : List.of())));
         scene.disturb(List.of());
         scene.recover();
-        scene.await("the new peer URLs", () -> moved.stream().allMatch(machine -> isStored(machine, machine.url)));
+        scene.await("the new peer URLs", () -> moved.stream().allMatch(machine -> isStored(machine, machine.url())));
         world.coverage.hit("move of " + moved.size() + " confirmed");
     }
 
     /// One member is down while the others get new addresses through the log.
     void missAddresses() {
-        RepairMachine absent = random.pick(world.machines);
+        SimNode absent = random.pick(cluster.machines);
         settle();
         absent.stop();
-        List<RepairMachine> others = world.machines.stream().filter(machine -> !machine.equals(absent)).toList();
-        for (RepairMachine machine : others) {
-            Address next = newAddress();
-            MemberChange change = new MemberChange.UpdatePeerUrl(requireNonNull(machine.member()).id, next.url());
-            scene.await("a new peer URL for " + machine.name, () -> {
-                leaders().forEach(leader -> leader.replica.requests().change(change, false, _ -> {}));
-                return isStored(machine, next.url());
+        List<SimNode> others = cluster.machines.stream().filter(machine -> !machine.equals(absent)).toList();
+        for (SimNode machine : others) {
+            String next = newAddress();
+            MemberChange change = new MemberChange.UpdatePeerUrl(requireNonNull(machine.member()).id(), next);
+            scene.await("a new peer URL for " + machine.name(), () -> {
+                leaders().forEach(leader -> leader.replica().requests().change(change, false, _ -> {}));
+                return isStored(machine, next);
             });
             machine.moveTo(next);
             machine.start();
@@ -82,80 +84,81 @@ final class PlaceFaults {
 
     void startClones() {
         settle();
-        List<RepairMember> originals = world.running();
-        for (RepairMachine machine : scene.pick(1 + random.below(2))) {
-            RepairMachine clone = machine.cloneAt(newAddress());
-            if (!clone.repairsItself && random.percent(50)) {
+        List<SimProcess> originals = cluster.running();
+        List<SimNode> cloned = scene.pick(1 + random.below(2));
+        List<SimNode> clones = new ArrayList<>();
+        for (SimNode machine : cloned) {
+            SimNode clone = cluster.addClone(machine, newAddress());
+            if (!SimService.of(clone).repairsItself && random.percent(50)) {
                 // without the note, only the peers can refuse it
                 clone.disk().replace("address", new byte[0]);
             }
-            world.clones.add(clone);
+            clones.add(clone);
         }
-        if (world.clones.size() == 1 && random.percent(40)) {
-            world.machines.stream().filter(machine -> machine.name.equals(world.clones.getFirst().name)).forEach(world::separate);
+        if (clones.size() == 1 && random.percent(40)) {
+            world.net.isolate(cloned.getFirst());
         }
         scene.pass(random.scaled(1, SECOND));
-        world.clones.forEach(RepairMachine::start);
+        clones.forEach(SimNode::start);
         scene.pass(5 * SECOND);
-        world.separated.clear();
+        world.net.heal();
         scene.pass(5 * SECOND);
-        check(world.running().equals(originals), "NOT_DISPLACED", "a clone has stopped a member");
-        check(world.clones.stream().allMatch(clone -> new AddressFiles(clone.disk()).duplicate() != null), "NOT_DISPLACED",
+        check(cluster.running().equals(originals), "NOT_DISPLACED", "a clone has stopped a member");
+        check(clones.stream().allMatch(clone -> new AddressFiles(clone.disk()).duplicate() != null), "NOT_DISPLACED",
                 "a clone is not refused");
         conditions.checkReports(List.of());
         // the clones keep restarting while their members do
         scene.disturb(List.of());
         scene.recover();
-        check(originals.stream().allMatch(member -> requireNonNull(member.machine.member()).id == member.id), "NOT_DISPLACED",
+        check(originals.stream().allMatch(member -> requireNonNull(member.node().member()).id() == member.id()), "NOT_DISPLACED",
                 "a clone has made a member replace itself");
-        world.clones.forEach(RepairMachine::stop);
-        world.clones.clear();
+        clones.forEach(world::remove);
         world.coverage.hit("clone refused");
     }
 
     /// Deletes the directory of a running member, or puts a copy in its place.
-    void loseDirectory(RepairMachine machine) {
-        RepairMember member = requireNonNull(machine.member());
+    void loseDirectory(SimNode machine) {
+        SimProcess member = requireNonNull(machine.member());
         boolean isDeleted = random.percent(50);
-        SimDisk replacement = isDeleted ? new SimDisk() : random.pick(world.machines).disk().copy();
+        SimDisk replacement = isDeleted ? new SimDisk() : random.pick(cluster.machines).disk().copy();
         machine.disk().replaceAllWith(replacement);
         scene.pass(SECOND);
-        check(member.replica.requests().notServingReason() != null, "OWN_DIRECTORY", machine.name + " serves without its directory");
+        check(member.replica().requests().notServingReason() != null, "OWN_DIRECTORY", machine.name() + " serves without its directory");
         long operations = machine.disk().operations();
         scene.pass(4 * SECOND);
-        check(member.equals(machine.member()) && !member.replica.view().leads(), "OWN_DIRECTORY", machine.name + " has exited, or leads");
+        check(member.equals(machine.member()) && !member.replica().view().leads(), "OWN_DIRECTORY", machine.name() + " has exited, or leads");
         Map<String, byte[]> files = machine.disk().contents();
         check(machine.disk().operations() == operations && files.entrySet().stream()
                 .allMatch(file -> Arrays.equals(file.getValue(), replacement.contents().get(file.getKey()))), "OWN_DIRECTORY",
-                machine.name + " writes after the loss of its directory");
+                machine.name() + " writes after the loss of its directory");
         conditions.checkReports(List.of(machine));
-        if (machine.repairsItself && isDeleted) {
-            scene.await("the exit of " + machine.name + " for its repair", () -> !member.equals(machine.member()));
+        if (SimService.of(machine).repairsItself && isDeleted) {
+            scene.await("the exit of " + machine.name() + " for its repair", () -> !member.equals(machine.member()));
         }
         world.coverage.hit("directory lost");
     }
 
     /// Takes the directories of some running members away, and puts them back.
     void returnDirectories() {
-        List<RepairMachine> machines = scene.pick(1 + random.below(3));
+        List<SimNode> machines = scene.pick(1 + random.below(3));
         machines.forEach(machine -> machine.disk().moveAway(true));
         scene.pass(random.scaled(SECOND / 10, 5 * SECOND));
         conditions.checkReports(machines);
         machines.forEach(machine -> machine.disk().moveAway(false));
         scene.pass(SECOND);
-        check(world.running().stream().noneMatch(member -> member.replica.refusesRequests()), "CONDITION_ENDS",
+        check(cluster.running().stream().noneMatch(member -> member.replica().refusesRequests()), "CONDITION_ENDS",
                 "a member stays out of service, although its directory is back");
-        world.coverage.hit(world.running().size() == world.machines.size() ? "directory returned in place" : "restart after a return");
+        world.coverage.hit(cluster.running().size() == cluster.machines.size() ? "directory returned in place" : "restart after a return");
     }
 
     /// Deletes the files that hold no data from the directories of all running members.
     void tidyUp() {
-        List<RepairMember> members = world.running();
-        for (RepairMachine machine : world.machines) {
+        List<SimProcess> members = cluster.running();
+        for (SimNode machine : cluster.machines) {
             machine.disk().deleteAll(name -> name.endsWith(".spare") || List.of("reserve", "exit").contains(name));
         }
         scene.pass(5 * SECOND);
-        check(world.running().equals(members) && conditions.haveEnded(), "HARMLESS", "a clean-up stops a member, or raises an alarm");
+        check(cluster.running().equals(members) && conditions.haveEnded(), "HARMLESS", "a clean-up stops a member, or raises an alarm");
         world.coverage.hit("directories tidied up");
     }
 
@@ -168,22 +171,22 @@ final class PlaceFaults {
         scene.pass(SECOND);
     }
 
-    private boolean isStored(RepairMachine machine, String url) {
-        RepairMember moved = machine.member();
-        return moved != null && world.running().stream().allMatch(member -> member.replica.membersNow()
-                .members().stream().anyMatch(listed -> listed.id() == moved.id && listed.peerUrl().equals(url)));
+    private boolean isStored(SimNode machine, String url) {
+        SimProcess moved = machine.member();
+        return moved != null && cluster.running().stream().allMatch(member -> member.replica().membersNow()
+                .members().stream().anyMatch(listed -> listed.id() == moved.id() && listed.peerUrl().equals(url)));
     }
 
-    private static boolean hasAlarm(RepairMachine machine, CauseCode code) {
-        RepairMember member = machine.member();
-        return member != null && member.hasAlarm(code);
+    private static boolean hasAlarm(SimNode machine, CauseCode code) {
+        SimProcess member = machine.member();
+        return member != null && FullDaemon.hasAlarm(member, code);
     }
 
-    private List<RepairMember> leaders() {
-        return world.running().stream().filter(member -> member.replica.view().leads()).toList();
+    private List<SimProcess> leaders() {
+        return cluster.running().stream().filter(member -> member.replica().view().leads()).toList();
     }
 
-    private Address newAddress() {
-        return RepairWorld.address(++lastAddress);
+    private String newAddress() {
+        return Deployment.url(++lastAddress);
     }
 }

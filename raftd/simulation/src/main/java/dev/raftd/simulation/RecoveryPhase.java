@@ -34,6 +34,7 @@ final class RecoveryPhase {
     /// The longest TTL among the leases that expire during a run, measured on the slowest clock.
     private static final long LEASE_NANOS_MAX = 4_000_000_000L;
 
+    private final Workload workload;
     private final World world;
     private final Nemesis nemesis;
     private final List<SimClient> clients;
@@ -41,8 +42,9 @@ final class RecoveryPhase {
     private final SeededRandom random;
     private int probes;
 
-    RecoveryPhase(World world, Nemesis nemesis, List<SimClient> clients, List<SimWatcher> watchers) {
-        this.world = world;
+    RecoveryPhase(Workload workload, Nemesis nemesis, List<SimClient> clients, List<SimWatcher> watchers) {
+        this.workload = workload;
+        world = workload.world;
         this.nemesis = nemesis;
         this.clients = clients;
         this.watchers = watchers;
@@ -53,7 +55,7 @@ final class RecoveryPhase {
     boolean run() {
         nemesis.endFaults();
         List<SimNode> nodes = nemesis.activeNodes();
-        ConfState conf = world.rules.stores.configuration();
+        ConfState conf = workload.rules.stores.configuration();
         if (!world.parameters.faults().sparesMajority() && !Quorums.isQuorum(conf, id -> isHealthy(world.node(id)))) {
             return false;
         }
@@ -91,13 +93,13 @@ final class RecoveryPhase {
     private void awaitLeaseExpiry() {
         SimProcess leader = world.leader();
         if (leader != null) {
-            SimExpiries expiries = new SimExpiries(world, leader);
+            SimExpiries expiries = new SimExpiries(workload, leader);
             expiries.begin();
             world.events.run(world.events.nowNanos() + LEASE_NANOS_MAX, () -> !expiries.isOver());
         }
         long endNanos = world.events.nowNanos() + LEASE_NANOS_MAX + TIMEOUT_ELECTIONS * world.parameters.electionNanos();
-        world.events.run(endNanos, () -> !world.leases.findUnexpired().isEmpty());
-        String unexpired = world.leases.findUnexpired();
+        world.events.run(endNanos, () -> !workload.leases.findUnexpired().isEmpty());
+        String unexpired = workload.leases.findUnexpired();
         world.check(unexpired.isEmpty() || world.events.isStopped(), Rule.LEASE, "%s", unexpired);
     }
 
@@ -107,10 +109,10 @@ final class RecoveryPhase {
         if (leader != null) {
             for (int i = 0; i < COMPACTED_CHANGES; i++) {
                 Write write = uncheckedPut("compacted", "" + i);
-                leader.requests().write(world.users.root(), write, null, (Result<CommandResult> answer) -> {});
+                leader.requests().write(workload.users.root(), write, null, (Result<CommandResult> answer) -> {});
             }
-            Command compact = world.rules.stores.compaction(leader.turns().store().revision() + COMPACTED_CHANGES);
-            leader.requests().write(world.users.root(), compact, null, (Result<CommandResult> answer) -> {});
+            Command compact = workload.rules.stores.compaction(leader.turns().store().revision() + COMPACTED_CHANGES);
+            leader.requests().write(workload.users.root(), compact, null, (Result<CommandResult> answer) -> {});
             leader.wakeLoop();
         }
     }
@@ -179,7 +181,7 @@ final class RecoveryPhase {
         if (leader == null || !nodes.stream().allMatch(RecoveryPhase::isHealthy)) {
             return;
         }
-        FailoverCheck check = new FailoverCheck(world, leader, members(nodes));
+        FailoverCheck check = new FailoverCheck(workload, leader, members(nodes));
         if (check.isApplicable()) {
             check.run();
             world.net.heal();
@@ -192,11 +194,11 @@ final class RecoveryPhase {
         if (leader == null || !nodes.stream().allMatch(RecoveryPhase::isHealthy)) {
             return;
         }
-        ConfState conf = world.rules.stores.configuration();
+        ConfState conf = workload.rules.stores.configuration();
         List<SimNode> followers = members(nodes).stream().filter(this::isUpToDate).map(SimProcess::node)
                 .filter(node -> node != leader.node() && MemberFault.isTolerable(conf, node, nodes)).toList();
         if (!followers.isEmpty()) {
-            new CatchUpCheck(world, leader, random.pick(followers)).run(this, random.pick(List.of(CatchUpCheck.Absence.values())),
+            new CatchUpCheck(workload, leader, random.pick(followers)).run(this, random.pick(List.of(CatchUpCheck.Absence.values())),
                     random.pick(List.of(CatchUpCheck.Slowness.values())), (int) random.scaled(5, BACKLOG_WRITES_MAX));
             healAndVerify("catch-up", nodes, 1);
         }
@@ -205,7 +207,7 @@ final class RecoveryPhase {
     /// Injects a fault into one member. The others must keep serving, and the faulty member must catch up afterwards.
     private void testMemberFault(List<SimNode> nodes) {
         List<SimNode> healthy = nodes.stream().filter(RecoveryPhase::isHealthy).toList();
-        ConfState conf = world.rules.stores.configuration();
+        ConfState conf = workload.rules.stores.configuration();
         List<SimNode> candidates = members(healthy).stream().map(SimProcess::node)
                 .filter(node -> MemberFault.isTolerable(conf, node, healthy)).toList();
         SimProcess leader = world.leader();
@@ -276,7 +278,7 @@ final class RecoveryPhase {
 
     /// The committed entries that the slowest member has not applied.
     private long lag(List<SimNode> nodes) {
-        long committed = world.rules.stores.state().appliedIndex();
+        long committed = workload.rules.stores.state().appliedIndex();
         return members(nodes).stream().mapToLong(member -> committed - member.turns().store().appliedIndex()).max().orElse(0);
     }
 
@@ -287,7 +289,7 @@ final class RecoveryPhase {
 
     /// The nodes that are currently members.
     private List<SimProcess> members(List<SimNode> nodes) {
-        ConfState conf = world.rules.stores.configuration();
+        ConfState conf = workload.rules.stores.configuration();
         List<SimProcess> members = new ArrayList<>();
         for (SimNode node : nodes) {
             SimProcess process = node.process();
@@ -344,11 +346,11 @@ final class RecoveryPhase {
 
     private void write(String name, SimProcess member, Runnable acknowledged) {
         KeyWrite put = KeyWrite.put(Bytes.utf8("probe"), Bytes.utf8(name + probes++), KeyWrite.UNCONDITIONAL);
-        int operation = world.records.begin(-probes, new OperationRequest.WriteRequest(put, null));
-        member.requests().write(world.users.root(), put, null, (Result<WriteResponse> answer) -> {
+        int operation = workload.rules.records.begin(-probes, new OperationRequest.WriteRequest(put, null));
+        member.requests().write(workload.users.root(), put, null, (Result<WriteResponse> answer) -> {
             if (answer instanceof Result.Ok<WriteResponse> ok) {
                 acknowledged.run();
-                world.records.writeCompleted(operation, ok.value());
+                workload.rules.records.writeCompleted(operation, ok.value());
             } else {
                 world.trace.line(member.id(), "recovery phase write failed: " + answer);
             }
@@ -357,14 +359,14 @@ final class RecoveryPhase {
     }
 
     private boolean isUpToDate(SimProcess member) {
-        return member.turns().store().appliedIndex() == world.rules.stores.state().appliedIndex();
+        return member.turns().store().appliedIndex() == workload.rules.stores.state().appliedIndex();
     }
 
     private String findLagging(List<SimNode> nodes) {
         for (SimProcess member : members(nodes)) {
             if (!isUpToDate(member)) {
                 return "member " + member.id() + " has applied up to " + member.turns().store().appliedIndex()
-                        + ", but the commit index is " + world.rules.stores.state().appliedIndex();
+                        + ", but the commit index is " + workload.rules.stores.state().appliedIndex();
             }
         }
         return "";
@@ -385,7 +387,7 @@ final class RecoveryPhase {
             world.check(member.turns().status().term() == term, Rule.LIVENESS,
                     "phase '%s': member %d is in term %d, but the cluster was stable in term %d",
                     name, member.id(), member.turns().status().term(), term);
-            member.observe(() -> world.rules.stores.check(member, true));
+            member.observe(() -> workload.rules.stores.check(member, true));
         }
     }
 }

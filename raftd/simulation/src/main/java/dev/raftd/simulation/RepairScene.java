@@ -1,7 +1,7 @@
 package dev.raftd.simulation;
 
-import static dev.raftd.simulation.RepairWorld.SECOND;
-import static dev.raftd.simulation.RepairWorld.check;
+import static dev.raftd.simulation.BrokenInvariant.check;
+import static dev.raftd.simulation.RunParameters.SECOND;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.server.base.reply.Result;
@@ -30,37 +30,38 @@ final class RepairScene {
 
     /// Whether [#write] sends its puts to the members.
     boolean isWriting = true;
-    private final RepairWorld world;
+    private final Deployment cluster;
+    private final World world;
     private final SeededRandom random;
     private final List<Bytes> acknowledged = new ArrayList<>();
     private long writes;
     private Requester writer = Requester.ANONYMOUS;
 
-    RepairScene(RepairWorld world, SeededRandom random) {
-        this.world = world;
+    RepairScene(Deployment cluster, SeededRandom random) {
+        this.cluster = cluster;
+        world = cluster.world;
         this.random = random;
     }
 
     /// Injects random faults for a few seconds.
     ///
     /// @param unreliable machines that may lose their volume again
-    void disturb(List<RepairMachine> unreliable) {
-        world.loseMessages(random.pick(List.of(0, 0, 5, 20)));
+    void disturb(List<SimNode> unreliable) {
         for (int i = random.below(12); i > 0; i--) {
-            RepairMachine machine = random.pick(world.machines);
+            SimNode machine = random.pick(cluster.machines);
+            cluster.nemesis.strike(random);
             switch (random.below(8)) {
                 case 0 -> machine.restart();
                 case 1 -> machine.stop();
-                case 2 -> pick(1 + random.below(2)).forEach(world::separate);
-                case 3 -> world.separated.clear();
+                case 2 -> world.net.isolate(machine);
+                case 3 -> world.net.heal();
                 case 4 -> unreliable.stream().filter(_ -> random.percent(50)).forEach(m -> m.replaceVolume(new SimDisk()));
-                case 5 -> world.machines.stream().filter(m -> m.member() == null)
-                        .forEach(m -> m.disk().crashAt(m.disk().operations() + random.scaled(1, 60)));
-                default -> world.machines.forEach(RepairMachine::start);
+                case 5 -> cluster.machines.stream().filter(m -> m.member() == null).forEach(m -> m.cutPowerAfter(random.scaled(1, 60)));
+                default -> cluster.machines.forEach(SimNode::start);
             }
-            world.machines.stream().filter(_ -> random.percent(50)).forEach(RepairMachine::start);
+            cluster.machines.stream().filter(_ -> random.percent(50)).forEach(SimNode::start);
             pass(random.scaled(SECOND / 20, 2 * SECOND));
-            world.machines.stream().filter(m -> m.member() == null).forEach(this::checkOnlyCopyIsKept);
+            cluster.machines.stream().filter(m -> m.member() == null).forEach(this::checkOnlyCopyIsKept);
         }
     }
 
@@ -69,15 +70,15 @@ final class RepairScene {
         endFaults();
         int count = acknowledged.size() + 1;
         await("all machines as voters with every acknowledged write",
-                () -> acknowledged.size() >= count && world.isWhole()
-                        && world.running().stream().allMatch(member -> hasWrites(member, count)));
+                () -> acknowledged.size() >= count && cluster.isWhole()
+                        && cluster.running().stream().allMatch(member -> hasWrites(member, count)));
     }
 
     /// Waits until a majority commits again.
     void awaitCommit() {
-        long before = world.running().stream().mapToLong(member -> member.replica.revision()).max().orElse(0);
-        await("a commit on every running member", () -> world.machines.stream().filter(machine -> machine.process != null)
-                .map(RepairMachine::member).allMatch(member -> member != null && member.replica.revision() > before));
+        long before = cluster.running().stream().mapToLong(member -> member.replica().revision()).max().orElse(0);
+        await("a commit on every running member", () -> cluster.machines.stream().filter(machine -> machine.process() != null)
+                .map(SimNode::member).allMatch(member -> member != null && member.replica().revision() > before));
     }
 
     /// Gives up the writes so far, because the members continue with other data.
@@ -86,42 +87,39 @@ final class RepairScene {
     }
 
     /// Waits until a new write is acknowledged, and these machines have it and all earlier ones.
-    void awaitWrites(List<RepairMachine> machines) {
+    void awaitWrites(List<SimNode> machines) {
         int count = acknowledged.size() + 1;
         check(passUntil(RECOVERY_NANOS, () -> acknowledged.size() >= count
-                && machines.stream().map(RepairMachine::member).allMatch(member -> member != null && hasWrites(member, count))),
+                && machines.stream().map(SimNode::member).allMatch(member -> member != null && hasWrites(member, count))),
                 "MAJORITY_SERVES", "the majority refuses writes, or has lost some");
     }
 
     void endFaults() {
-        world.loseMessages(0);
-        world.separated.clear();
-        world.skipAnHour();
-        world.machines.forEach(machine -> machine.disk().crashAt(Long.MAX_VALUE));
-        world.machines.forEach(RepairMachine::start);
+        cluster.nemesis.healAll();
+        cluster.skipAnHour();
+        cluster.machines.forEach(SimNode::start);
     }
 
-    private boolean hasWrites(RepairMember member, int count) {
-        try (StoreView view = member.turns.openStore()) {
+    private boolean hasWrites(SimProcess member, int count) {
+        try (StoreView view = member.turns().openStore()) {
             return acknowledged.subList(0, count).stream().allMatch(key -> view.get(key) != null);
         }
     }
 
     void write() {
-        List<RepairMember> running = world.running();
+        List<SimProcess> running = cluster.running();
         Bytes key = Bytes.utf8("key-" + writes++);
-        if (world.copy != null) {
-            world.copy.source.history().apply(Write.put(key, key), world.events.nowNanos());
+        if (cluster.copy != null) {
+            cluster.copy.source.history().apply(Write.put(key, key), world.events.nowNanos());
             acknowledged.add(key);
         } else if (isWriting && !running.isEmpty()) {
-            RepairMember member = random.pick(running);
-            member.machine.run(() -> {
-                member.replica.requests().write(writer, KeyWrite.put(key, key, KeyWrite.UNCONDITIONAL), null, result -> {
+            SimProcess member = random.pick(running);
+            member.run(() -> {
+                member.replica().requests().write(writer, KeyWrite.put(key, key, KeyWrite.UNCONDITIONAL), null, result -> {
                     if (result instanceof Result.Ok<?>) {
                         acknowledged.add(key);
                     }
                 });
-                member.work();
             });
         }
         world.events.after(random.between(1, SECOND / 2), this::write);
@@ -139,12 +137,11 @@ final class RepairScene {
     /// Repeats an operator's request until some members run, and all of those have applied it.
     void repeatOnLeader(String what, Consumer<Requests> request, Predicate<StoreState> isApplied) {
         await(what, () -> {
-            if (!world.running().isEmpty() && world.running().stream().allMatch(member -> isApplied.test(member.turns.store()))) {
+            if (!cluster.running().isEmpty() && cluster.running().stream().allMatch(member -> isApplied.test(member.turns().store()))) {
                 return true;
             }
-            world.running().stream().filter(member -> member.replica.view().leads()).forEach(leader -> leader.machine.run(() -> {
-                request.accept(leader.replica.requests());
-                leader.work();
+            cluster.running().stream().filter(member -> member.replica().view().leads()).forEach(leader -> leader.run(() -> {
+                request.accept(leader.replica().requests());
             }));
             return false;
         });
@@ -155,14 +152,14 @@ final class RepairScene {
         return CopyStatus.of(false, KeptCopies.surroundings(volume, "set-aside-1")).permitsDeletion(CopyStatus.Confirmed.DELETION);
     }
 
-    private void checkOnlyCopyIsKept(RepairMachine machine) {
+    private void checkOnlyCopyIsKept(SimNode machine) {
         SimDisk volume = machine.disk().copy();
         check(volume.list().stream().anyMatch(file -> file.name().equals("identity")) || !isCopyDisposable(volume), "SET_ASIDE",
-                machine.name + " lets an operator delete its only data");
+                machine.name() + " lets an operator delete its only data");
     }
 
-    List<RepairMachine> pick(int count) {
-        List<RepairMachine> picked = new ArrayList<>(world.machines);
+    List<SimNode> pick(int count) {
+        List<SimNode> picked = new ArrayList<>(cluster.machines);
         while (picked.size() > count) {
             picked.remove(random.below(picked.size()));
         }
@@ -170,7 +167,7 @@ final class RepairScene {
     }
 
     void pass(long nanos) {
-        world.events.run(world.events.nowNanos() + nanos, () -> true);
+        world.pass(nanos);
     }
 
     boolean passUntil(long nanos, BooleanSupplier condition) {
@@ -183,7 +180,7 @@ final class RepairScene {
 
     void await(String what, BooleanSupplier condition) {
         if (!passUntil(RECOVERY_NANOS, condition)) {
-            throw new RepairWorld.BrokenInvariant("RECOVERY", "the cluster does not get " + what);
+            throw new BrokenInvariant("RECOVERY", "the cluster does not get " + what);
         }
     }
 }

@@ -3,25 +3,30 @@ package dev.raftd.simulation;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.simulation.disk.SimDisk;
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /// Runs the checks at the right times; each group of invariants has its own class.
-final class Rules {
+final class Rules implements Observer {
     private final World world;
     final LogRules logs;
     final DurabilityRules durability;
     final StoreRules stores;
-    /// The check that is running, if any.
-    @Nullable
-    CatchUpCheck catchUp;
+    final ClientRecords records;
+    final List<ClientRules> clients = new ArrayList<>();
+    /// Sees the turns and the sent messages, while one more check runs.
+    Observer probe = Observer.NONE;
     private final ElectionRules elections;
     private final LongMap leaderHeardNanos = new LongMap();
 
     Rules(World world) {
         this.world = world;
-        logs = new LogRules(world);
+        ObservedLog committed = new ObservedLog();
+        records = new ClientRecords(world, committed);
+        stores = new StoreRules(world, committed, records, clients);
+        logs = new LogRules(world, committed, stores, clients);
         durability = new DurabilityRules(world, logs);
-        stores = new StoreRules(world);
         elections = new ElectionRules(world, durability);
     }
 
@@ -30,13 +35,31 @@ final class Rules {
         durability.recovered(process);
     }
 
-    /// A process has started.
-    void started(SimProcess process) {
+    @Override
+    public void started(SimProcess process) {
         logs.started(process);
         stores.check(process, true);
     }
 
-    void afterLoop(SimProcess process) {
+    @Override
+    public void committed(SimProcess process, long index) {
+        if (index > logs.committed().last()) {
+            process.observe(() -> logs.check(process));
+        }
+    }
+
+    @Override
+    public boolean turn(SimProcess process, BooleanSupplier loop) {
+        return probe.turn(process, loop);
+    }
+
+    @Override
+    public void inspected() {
+        new HealthRules(world).check();
+    }
+
+    @Override
+    public void afterLoop(SimProcess process) {
         logs.check(process);
         elections.check(process);
         stores.check(process, false);
@@ -52,12 +75,13 @@ final class Rules {
         }
     }
 
-    /// Called before each disk write, because one turn of the log writer may sync several times and report each sync to the loop.
-    void beforeWriting(SimProcess process) {
+    @Override
+    public void beforeWriting(SimProcess process) {
         durability.afterWriting(process);
     }
 
-    void afterWriting(SimProcess process) {
+    @Override
+    public void afterWriting(SimProcess process) {
         durability.afterWriting(process);
         SimDisk disk = process.node().disk();
         // the log keeps all of its segments open, and a view also keeps released ones
@@ -66,8 +90,8 @@ final class Rules {
         }
     }
 
-    /// A process received a message.
-    void received(SimProcess process, Message m) {
+    @Override
+    public void received(SimProcess process, Message m) {
         elections.received(process, m.from());
         if (m.type() == MessageType.MSG_HEARTBEAT || m.type() == MessageType.MSG_APP) {
             leaderHeardNanos.put(process.id(), world.events.nowNanos());
@@ -80,21 +104,21 @@ final class Rules {
         return leaderHeardNanos.get(member, 0);
     }
 
-    /// A process accepted a connection.
-    void connected(SimProcess from, SimProcess to) {
+    @Override
+    public void connected(SimProcess from, SimProcess to) {
         world.check(!from.hasLostData(), Rule.LOST_DATA, "member %d accepts a connection from member %d, which lost its data", to.id(),
                 from.id());
     }
 
-    void sending(SimProcess process, Message m) {
+    @Override
+    public void sending(SimProcess process, Message m) {
         durability.sending(process, m);
         elections.sending(process, m);
-        if (catchUp != null) {
-            catchUp.sending(m);
-        }
+        probe.sending(process, m);
     }
 
-    void powerCut(SimNode node) {
+    @Override
+    public void powerCut(SimNode node) {
         durability.powerCut(node);
     }
 }

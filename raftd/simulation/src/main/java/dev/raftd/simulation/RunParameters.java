@@ -8,17 +8,20 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The parameters of a run, drawn from its seed: cluster size, limits, enabled faults and their frequency.
 record RunParameters(int members, long tickMillis, int electionTicks, ReplicaConfig.ReplicaLimits limits, SimWorkload workload,
         DiskParameters disk, NetworkParameters network, FaultSelection faults) {
     static final long MILLIS = 1_000_000;
+    static final long SECOND = 1_000 * MILLIS;
     /// Faults are always planned for this many election timeouts, so that the plan does not depend on how long the run is.
     private static final int ELECTIONS_MAX = 100;
     /// Size of a small entry in the log if it is written on its own.
     private static final int ENTRY_BYTES = 512;
 
-    record SimWorkload(int clients, int keys, long thinkNanos) {}
+    /// @param hasDefaultRetention whether the history gives way before puts fail, instead of keeping all versions
+    record SimWorkload(int clients, int keys, long thinkNanos, boolean hasDefaultRetention) {}
 
     /// @param syncNanos approximate sync duration
     record DiskParameters(LogConfig log, long syncNanos) {}
@@ -55,7 +58,7 @@ record RunParameters(int members, long tickMillis, int electionTicks, ReplicaCon
                 (int) random.between(0, 2), random.percent(50) ? 0 : random.scaled(4, 64) << 10,
                 random.percent(50) ? 0 : random.scaled(1, 1 << 20));
         SimWorkload workload = new SimWorkload((int) random.between(1, options.clientsMax()), (int) random.scaled(1, 16),
-                random.scaled(election / 32, election));
+                random.scaled(election / 32, election), seed.fork("retention").percent(50));
         long delayNanos = Math.min(random.scaled(20_000, 20 * MILLIS), election / 16);
         long jitterNanos = Math.min(random.scaled(10_000, 10 * MILLIS), election / 32);
         int noisePpm = (int) random.scaled(1_000, 200_000);
@@ -64,6 +67,25 @@ record RunParameters(int members, long tickMillis, int electionTicks, ReplicaCon
                 (int) random.scaled(64, 64 << 10));
         return new RunParameters(members, tick, electionTicks, limits, workload, disk, network,
                 new FaultSelection(drawn, on, random.percent(85)));
+    }
+
+    /// Parameters with the daemon's default timeouts and limits, on which the waits in a scenario's script rely.
+    ///
+    /// @param smallLogBytes the size at which half of the runs truncate the log
+    static RunParameters drawWithDefaults(SeededRandom seed, SimOptions options, int members, long smallLogBytes) {
+        SeededRandom random = seed.fork("swarm");
+        Set<FaultKind> on = EnumSet.noneOf(FaultKind.class);
+        SeededRandom kinds = seed.fork("kinds");
+        Stream.of(FaultKind.values()).filter(kind -> kinds.percent(50) && options.allows(kind)).forEach(on::add);
+        ReplicaConfig.ReplicaLimits usual = ReplicaConfig.ReplicaLimits.DEFAULT;
+        ReplicaConfig.ReplicaLimits limits = new ReplicaConfig.ReplicaLimits(usual.requestTimeoutTicks(), usual.waitingMax(),
+                random.percent(50) ? usual.compaction() : new ReplicaConfig.Compaction(smallLogBytes, 5), usual.promoteLagMax(),
+                new ReplicaConfig.KeptReadys(1, 0), usual.flow(), usual.stalledMillis());
+        DiskParameters disk = new DiskParameters(new LogConfig(32 << 10, 1 << 20, 0, 0, 0), random.scaled(20_000, 2 * MILLIS));
+        NetworkParameters network = new NetworkParameters(random.scaled(100_000, 8 * MILLIS), random.scaled(10_000, 3 * MILLIS),
+                (int) random.scaled(10_000, 200_000), 4096, (int) random.scaled(4 << 10, 64 << 10));
+        return new RunParameters(members, 100, 10, limits, new SimWorkload(0, 0, 0, false), disk, network,
+                new FaultSelection(on, on, true));
     }
 
     private static Set<FaultKind> kinds(SeededRandom random, SimOptions options) {

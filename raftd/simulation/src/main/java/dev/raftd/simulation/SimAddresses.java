@@ -1,59 +1,59 @@
 package dev.raftd.simulation;
 
 import dev.raftd.server.lifecycle.incarnation.Occupant;
-import dev.raftd.server.lifecycle.incarnation.SenderRules;
 import dev.raftd.server.lifecycle.repair.PeerState;
-import dev.raftd.server.network.transport.PeerDirectory;
 import dev.raftd.server.replica.guard.AddressKeeper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// How a [RepairMember] finds its peers. The questions take no time.
-record SimAddresses(RepairWorld world, RepairMachine machine, long id, PeerDirectory directory) implements AddressKeeper.Network {
-    @Override
-    public SenderRules.Verdict admit(SenderRules rules) {
-        SenderRules.Verdict verdict = AddressKeeper.Network.super.admit(rules);
-        world.coverage.hit("sender: " + verdict);
-        return verdict;
+/// How a process finds out who runs at a peer URL. The questions take no time, and a paused or unreachable machine leaves them unanswered.
+record SimAddresses(Deployment cluster, SimProcess process) implements AddressKeeper.Network {
+    boolean reaches(SimNode other) {
+        return other.equals(process.node()) || (cluster.world.net.isConnected(process.node(), other) && !other.isPaused());
     }
 
     @Override
     public Occupant occupant(String url) {
-        return world.occupant(machine, url);
+        SimNode other = cluster.world.at(url);
+        if (other == null || !reaches(other)) {
+            return Occupant.none(other == null ? cluster.unusedAddresses : Occupant.Presence.SILENT);
+        }
+        SimProcess member = other.member();
+        return member == null ? Occupant.none(Occupant.Presence.NO_MEMBER) : FullDaemon.of(member).asOccupant();
     }
 
     @Override
     public long acknowledgedIndex(String url) {
-        PeerState state = state(url, id);
+        PeerState state = state(url, process.id());
         return state == null ? -1 : state.acknowledgedIndex();
     }
 
     @Override
     public @Nullable PeerState knowledge(long peer, long about) {
-        return state(peer == id ? machine.url : directory.urlOf(peer), about);
+        return state(peer == process.id() ? process.node().url() : process.transport().urlOf(peer), about);
     }
 
     private @Nullable PeerState state(String url, long about) {
         List<PeerState> answers = new ArrayList<>();
-        RepairMachine other = world.at(url);
-        RepairMember member = other != null && world.isConnected(machine, other) ? other.member() : null;
-        if (member != null) {
-            member.machine.run(() -> member.state(about, answers::add));
+        SimProcess member = cluster.world.memberAt(url);
+        if (member != null && reaches(member.node())) {
+            FullDaemon.of(member).state(about, answers::add);
+            if (answers.isEmpty()) {
+                member.loopNow();
+            }
         }
         return answers.isEmpty() ? null : answers.getFirst();
     }
 
     @Override
     public Map<Long, String> detours() {
-        return directory.detours();
+        return process.transport().detours();
     }
 
     @Override
     public void detour(long member, String url) {
-        if (directory.answerAt(member, url)) {
-            machine.trace("answers " + member + " at " + url);
-        }
+        process.transport().detour(member, url);
     }
 }

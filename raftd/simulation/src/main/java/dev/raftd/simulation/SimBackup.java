@@ -4,7 +4,6 @@ import dev.raftd.server.lifecycle.archive.ArchiveSettings;
 import dev.raftd.server.lifecycle.archive.ArchiveSource;
 import dev.raftd.server.lifecycle.archive.Archiver;
 import dev.raftd.server.lifecycle.archive.CommitHistory;
-import dev.raftd.server.lifecycle.incarnation.KnownPeers;
 import dev.raftd.server.replica.ArchivedReplica;
 import dev.raftd.server.store.log.CrashRecovery;
 import java.time.Duration;
@@ -21,7 +20,6 @@ final class SimBackup {
     record MemberBackup(ArchivedReplica source, Archiver archiver) {}
 
     final NavigableMap<String, byte[]> files = new TreeMap<>();
-    final SimFibers fibers = new SimFibers();
     final Duration retention;
     /// The target as the members see it.
     final SimTarget target;
@@ -30,27 +28,29 @@ final class SimBackup {
     Map<Long, Long> reachedMillis = new TreeMap<>();
     /// Distinguishes the peer URLs of a second cluster, for which the same machines stand in.
     String site = "";
-    private final RepairWorld world;
+    private final Deployment cluster;
+    private final World world;
     /// When any member first had a store, by its hash.
     private final Map<Long, Long> firstMillis = new TreeMap<>();
 
-    SimBackup(RepairWorld world) {
-        this.world = world;
+    SimBackup(Deployment cluster) {
+        this.cluster = cluster;
+        world = cluster.world;
         retention = Duration.ofSeconds(world.random.pick(List.of(8, 20, 60)));
-        target = new SimTarget(world, files, () -> fault, fibers::sleep);
+        target = new SimTarget(world, files, () -> fault, world.fibers::sleep);
     }
 
-    MemberBackup start(RepairMember member, long clusterId, CrashRecovery.Recovered stored, KnownPeers peers, CommitHistory commits) {
-        ArchivedReplica source = new ArchivedReplica(clusterId, member.replica, stored, peers, answer -> {
-            member.machine.after(0, member::work);
+    MemberBackup start(SimProcess member, CrashRecovery.Recovered stored, CommitHistory commits) {
+        ArchivedReplica source = new ArchivedReplica(member.identity().clusterId(), member.replica(), stored, member.knownPeers(), answer -> {
+            member.wakeLoop();
             while (!answer.isDone()) {
-                fibers.sleep(ANSWER_NANOS);
+                world.fibers.sleep(ANSWER_NANOS);
             }
         });
         Archiver archiver = new Archiver(new ArchiveSettings(target, retention), source, commits,
                 new Archiver.Environment(world::wallClock, () -> world.events.nowNanos() / RunParameters.MILLIS, world.random::nextLong,
-                        () -> world.machines.stream().map(machine -> machine.url + site).toList()));
-        fibers.repeat(member.machine, archiver.tasks(), () -> true);
+                        () -> cluster.machines.stream().map(machine -> machine.url() + site).toList()));
+        world.fibers.repeat(member, archiver.tasks(), () -> true);
         return new MemberBackup(source, archiver);
     }
 

@@ -46,6 +46,7 @@ final class SimClient {
         }
     }
 
+    private final Workload workload;
     private final World world;
     private final int id;
     private final SeededRandom random;
@@ -57,8 +58,9 @@ final class SimClient {
     private boolean retired;
     private int pendingRequests;
 
-    SimClient(World world, int id) {
-        this.world = world;
+    SimClient(Workload workload, int id) {
+        this.workload = workload;
+        world = workload.world;
         this.id = id;
         random = world.random.fork("client", id);
         processId = id;
@@ -84,16 +86,16 @@ final class SimClient {
         operationCount++;
         Bytes key = key();
         int kind = random.below(100);
-        long before = world.rules.stores.acknowledged();
+        long before = workload.rules.stores.acknowledged();
         if (kind < 30) {
             boolean serializable = random.percent(20);
             List<Bytes> keys = kind < 25 ? List.of(key) : allKeys();
-            int operation = world.records.begin(processId, ClientRecords.read(keys, serializable));
+            int operation = workload.rules.records.begin(processId, ClientRecords.read(keys, serializable));
             attempt(new ClientOperation(null, serializable, keys, null, before, operation));
         } else {
             Bytes idempotencyKey = random.percent(50) ? Bytes.utf8("i" + id + "-" + operationCount) : null;
             KeyWrite command = command(kind, key);
-            int operation = world.records.begin(processId, new OperationRequest.WriteRequest(command, idempotencyKey));
+            int operation = workload.rules.records.begin(processId, new OperationRequest.WriteRequest(command, idempotencyKey));
             attempt(new ClientOperation(command, false, List.of(), idempotencyKey, before, operation));
         }
     }
@@ -161,7 +163,7 @@ final class SimClient {
             process.read(op.serializable, answer -> world.events.after(delay(), () -> readAnswered(op, process, answered, answer)));
         } else {
             RequestId id = op.idempotencyKey == null ? null : new RequestId.IdempotencyKey(op.idempotencyKey);
-            process.requests().write(world.users.root(), command, id,
+            process.requests().write(workload.users.root(), command, id,
                     answer -> reply(process, answered, () -> written(op, process, answer)));
         }
         process.wakeLoop();
@@ -179,7 +181,7 @@ final class SimClient {
     private void readAnswered(ClientOperation op, SimProcess process, boolean[] answered, Result<StoreView> answer) {
         boolean isDelivered = !answered[0] && process.readValues(() -> {
             if (answer instanceof Result.Ok<StoreView>(StoreView store)) {
-                world.rules.stores.read(store, op.acknowledgedBefore, op.serializable, op.keys);
+                workload.rules.stores.read(store, op.acknowledgedBefore, op.serializable, op.keys);
             }
         });
         if (isDelivered) {
@@ -196,7 +198,7 @@ final class SimClient {
                 KeyValue kv = store.get(op.keys.getFirst());
                 lastRevision = kv == null ? 0 : kv.modRevision();
                 world.coverage.hit(op.serializable ? "serializable read" : "linearizable read");
-                done(op, operation -> world.records.readCompleted(operation, op.keys, store));
+                done(op, operation -> workload.rules.records.readCompleted(operation, op.keys, store));
             }
             case Result.Failed<StoreView> failed -> rejected(op, failed.failure());
         }
@@ -205,10 +207,10 @@ final class SimClient {
     private void written(ClientOperation op, SimProcess process, Result<WriteResponse> answer) {
         switch (answer) {
             case Result.Ok<WriteResponse> ok -> {
-                world.rules.stores.written(process, ok.value(), op.acknowledgedBefore);
+                workload.rules.stores.written(process, ok.value(), op.acknowledgedBefore);
                 lastRevision = ok.value().revision();
                 world.coverage.hit("write acknowledged");
-                done(op, operation -> world.records.writeCompleted(operation, ok.value()));
+                done(op, operation -> workload.rules.records.writeCompleted(operation, ok.value()));
             }
             case Result.Failed<WriteResponse> failed -> {
                 if (failed.failure().outcome() == Outcome.UNKNOWN) {
@@ -226,7 +228,7 @@ final class SimClient {
         if (isFinal) {
             world.coverage.hit("write rejected by the store");
             reportNotApplied(op);
-            done(op, failure.code() == ErrorCode.COMPARE_FAILED ? world.records::compareFailed : world.records::notApplied);
+            done(op, failure.code() == ErrorCode.COMPARE_FAILED ? workload.rules.records::compareFailed : workload.rules.records::notApplied);
         } else {
             retry(op);
         }
@@ -246,18 +248,18 @@ final class SimClient {
             world.events.after(world.parameters.tickMillis() * RunParameters.MILLIS, () -> attempt(op));
         } else {
             reportNotApplied(op);
-            done(op, op.mayBeApplied ? this::recordUnknown : world.records::notApplied);
+            done(op, op.mayBeApplied ? this::recordUnknown : workload.rules.records::notApplied);
         }
     }
 
     private void recordUnknown(int operation) {
-        world.records.unknown(operation);
+        workload.rules.records.unknown(operation);
         processId += CLIENTS_MAX;
     }
 
     private void reportNotApplied(ClientOperation op) {
         if (!op.mayBeApplied && op.command != null && op.command.value() != null) {
-            world.rules.stores.notApplied(op.command.value());
+            workload.rules.stores.notApplied(op.command.value());
         }
     }
 

@@ -135,7 +135,7 @@ final class SimConnection {
         String error = to.transport().feed(this, inbound, bytes);
         feeding = false;
         if (error != null) {
-            world.trace.line(to.id(), "closes the connection from member " + inbound.peer() + ": " + error);
+            to.node().trace("closes the connection from member " + inbound.peer() + ": " + error);
             fail();
         }
     }

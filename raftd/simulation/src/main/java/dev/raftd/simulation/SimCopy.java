@@ -1,6 +1,6 @@
 package dev.raftd.simulation;
 
-import static dev.raftd.simulation.RepairWorld.check;
+import static dev.raftd.simulation.BrokenInvariant.check;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
@@ -19,26 +19,28 @@ import dev.raftd.server.store.kv.KvStore;
 import dev.raftd.server.store.kv.StoreView;
 import dev.raftd.server.store.log.DataDirRewrite;
 import dev.raftd.server.store.log.Identity;
+import dev.raftd.server.store.log.Verdicts;
 import java.util.function.Consumer;
 
 /// The source of a [FollowSimulation] or a [SwitchSimulation], the threads with which each member follows it, and the invariants that hold at every step.
 final class SimCopy implements CopyClock {
     private static final long ANSWER_NANOS = 10 * RunParameters.MILLIS;
 
-    final SimFibers fibers = new SimFibers();
     final SimSource source;
     /// The highest revision that a member has had before a promotion.
     long copiedRevision;
     /// Whether the source has done something after which the copy may stop.
     boolean mayStop;
     /// Sees each state of each member.
-    Consumer<RepairMember> onStep = _ -> {};
-    private final RepairWorld world;
+    Consumer<SimProcess> onStep = _ -> {};
+    private final Deployment cluster;
+    private final World world;
     private final CopySettings settings;
 
-    SimCopy(RepairWorld world) {
-        this.world = world;
-        source = new SimSource(world, fibers::sleep);
+    SimCopy(Deployment cluster) {
+        this.cluster = cluster;
+        world = cluster.world;
+        source = new SimSource(world, world.fibers::sleep);
         settings = new CopySettings(SimSource.URLS, new CopySettings.MemberLimits(1 << 20, 128, 0, false), HashKv::of,
                 world.random.percent(50) ? 100 : CopySettings.PART_BYTES);
     }
@@ -55,19 +57,19 @@ final class SimCopy implements CopyClock {
 
     @Override
     public void sleep(long millis) {
-        fibers.sleep(millis * RunParameters.MILLIS);
+        world.fibers.sleep(millis * RunParameters.MILLIS);
     }
 
     /// Takes the snapshot now, and creates the data directory later.
-    void importInto(RepairMachine machine, StartPlan.Import plan) throws RecoveryException {
-        check(world.machines.stream().noneMatch(other -> DataDirRewrite.hasData(other.disk().copy())), "ONE_IMPORT",
-                machine.name + " imports the source, although a copy exists");
+    void importInto(SimNode machine, StartPlan.Import plan) throws RecoveryException {
+        check(cluster.machines.stream().noneMatch(other -> DataDirRewrite.hasData(other.disk().copy())), "ONE_IMPORT",
+                machine.name() + " imports the source, although a copy exists");
         KvStore snapshot = source.history().snapshot();
         FollowState.Contact contact = new FollowState.Contact(source.history().clusterId, SimSource.URLS, wall(), snapshot.revision(),
                 wall());
-        world.starts.sleep(world.random.between(0, 3 * RepairWorld.SECOND));
+        world.fibers.sleep(world.random.between(0, 3 * RunParameters.SECOND));
         long clusterId = world.random.between(100, Long.MAX_VALUE - 1);
-        world.beginHistory(clusterId);
+        cluster.rules.beginHistory(clusterId);
         copiedRevision = snapshot.revision();
         Founders founder = Founders.alone(new Identity(plan.id(), clusterId), plan.peerUrl()).asSeed(clusterId);
         CopyImport.found(snapshot, contact, new TargetDirectory("", machine::disk, founder, new TargetDirectory.RevisionBump(0, false), ""),
@@ -75,25 +77,26 @@ final class SimCopy implements CopyClock {
         world.coverage.hit("import");
     }
 
-    CopyDriver start(RepairMember member) {
-        FollowingReplica host = new FollowingReplica(member.replica, member.files.recovered().verdicts(), answer -> {
-            member.machine.after(0, member::work);
+    CopyDriver start(SimProcess member, Verdicts verdicts) {
+        FollowingReplica host = new FollowingReplica(member.replica(), verdicts, answer -> {
+            member.wakeLoop();
             while (!answer.isDone()) {
-                fibers.sleep(ANSWER_NANOS);
+                world.fibers.sleep(ANSWER_NANOS);
             }
         });
         CopyDriver driver = new CopyDriver(settings, host, source, this, _ -> {});
-        fibers.repeat(member.machine, driver.tasks(), driver::hasSource);
+        world.fibers.repeat(member, driver.tasks(), driver::hasSource);
         return driver;
     }
 
-    void observe(RepairMember member) {
+    /// @param hasApplied whether the member's store has changed since the last call
+    void observe(SimProcess member, boolean hasApplied) {
         onStep.accept(member);
-        FollowState follow = member.turns.store().follow();
-        if (follow == null || !follow.isReadOnly()) {
+        FollowState follow = member.turns().store().follow();
+        if (!hasApplied || follow == null || !follow.isReadOnly()) {
             return;
         }
-        try (StoreView view = member.replica.store()) {
+        try (StoreView view = member.replica().store()) {
             copiedRevision = Math.max(copiedRevision, view.revision());
             check(source.histories.stream().anyMatch(history -> history.contains(view)), "SAME_KEYS",
                     "the source never had the keys that the copy has at revision " + view.revision());

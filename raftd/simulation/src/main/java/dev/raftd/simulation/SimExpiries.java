@@ -23,19 +23,21 @@ final class SimExpiries {
     /// Less than the shortest election timeout, which is five ticks.
     private static final int CUT_TICKS = 4;
 
+    private final Workload workload;
     private final World world;
     private final SimProcess leader;
     private final boolean grantsAgain;
     private boolean over;
 
-    SimExpiries(World world, SimProcess leader) {
-        this.world = world;
+    SimExpiries(Workload workload, SimProcess leader) {
+        this.workload = workload;
+        world = workload.world;
         this.leader = leader;
         grantsAgain = world.parameters.limits().flow().uncommittedBytes() > FILL_BYTES_MAX || world.random.fork("expiries").percent(50);
     }
 
     void begin() {
-        leader.requests().write(world.users.root(), new Command.GrantLease(LEASE, 1), null, (Result<CommandResult> answer) -> {
+        leader.requests().write(workload.users.root(), new Command.GrantLease(LEASE, 1), null, (Result<CommandResult> answer) -> {
             if (answer instanceof Result.Ok<CommandResult>) {
                 long expiryNanos = ticksNanos(1_000 / world.parameters.tickMillis() + 1);
                 world.events.after(expiryNanos - ticksNanos(CUT_TICKS / 2), this::cut);
@@ -75,6 +77,6 @@ final class SimExpiries {
     }
 
     private void write(Command command) {
-        leader.requests().write(world.users.root(), command, null, (Result<CommandResult> answer) -> {});
+        leader.requests().write(workload.users.root(), command, null, (Result<CommandResult> answer) -> {});
     }
 }

@@ -9,13 +9,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs blocking code in virtual time. Each fiber has a thread, but runs only while the event that resumed it waits. So one thread runs at
 /// a time, and the seed still determines the order.
-final class SimFibers implements AutoCloseable {
+final class SimFibers {
     /// Unwinds a fiber at the end of a run.
     private static final class Ended extends Error {
         private static final long serialVersionUID = 1L;
     }
 
-    private record Fiber(RepairMachine machine, Semaphore turn) {}
+    private record Fiber(SimProcess process, Semaphore turn) {}
+
+    private static final long IDLE_MILLIS = 100;
+    private static final long LOCKED_NANOS = 5 * RunParameters.MILLIS;
 
     private final Semaphore returned = new Semaphore(0);
     private final List<Fiber> alive = new ArrayList<>();
@@ -23,9 +26,9 @@ final class SimFibers implements AutoCloseable {
     private @Nullable Throwable failure;
     private boolean isClosed;
 
-    /// The fiber is never resumed after the machine's process has ended.
-    void start(RepairMachine machine, Runnable body) {
-        Fiber fiber = new Fiber(machine, new Semaphore(0));
+    /// The fiber is never resumed after its process has ended.
+    void start(SimProcess process, Runnable body) {
+        Fiber fiber = new Fiber(process, new Semaphore(0));
         alive.add(fiber);
         Thread.startVirtualThread(() -> {
             try {
@@ -38,14 +41,14 @@ final class SimFibers implements AutoCloseable {
                 returned.release();
             }
         });
-        machine.after(0, () -> resume(fiber));
+        resumeAfter(0, fiber);
     }
 
     /// Runs each task on its own fiber, while the condition holds.
-    void repeat(RepairMachine machine, List<Task> tasks, BooleanSupplier mayRun) {
-        tasks.forEach(task -> start(machine, () -> {
+    void repeat(SimProcess process, List<Task> tasks, BooleanSupplier mayRun) {
+        tasks.forEach(task -> start(process, () -> {
             while (true) {
-                sleep((mayRun.getAsBoolean() ? task.run().getAsLong() : RepairWorld.TICK_MILLIS) * RunParameters.MILLIS);
+                sleep((mayRun.getAsBoolean() ? task.run().getAsLong() : IDLE_MILLIS) * RunParameters.MILLIS);
             }
         }));
     }
@@ -57,10 +60,25 @@ final class SimFibers implements AutoCloseable {
             throw new Ended();
         }
         if (fiber != null) {
-            fiber.machine.after(nanos, () -> resume(fiber));
+            resumeAfter(nanos, fiber);
             returned.release();
             awaitTurn(fiber);
         }
+    }
+
+    boolean isInFiber() {
+        return current != null;
+    }
+
+    /// A fiber waits for the syncs of its machine, because it would block the whole run on a lock that their callers hold.
+    private void resumeAfter(long nanos, Fiber fiber) {
+        fiber.process.after(nanos, () -> {
+            if (fiber.process.node().device().isSyncing()) {
+                resumeAfter(LOCKED_NANOS, fiber);
+            } else {
+                resume(fiber);
+            }
+        });
     }
 
     private void awaitTurn(Fiber fiber) {
@@ -77,15 +95,14 @@ final class SimFibers implements AutoCloseable {
         current = null;
         Throwable thrown = isClosed ? null : failure;
         failure = null;
-        if (thrown instanceof RepairWorld.BrokenInvariant broken) {
-            throw broken;
-        } else if (thrown != null) {
-            throw thrown instanceof Error error ? error : new AssertionError(thrown);
+        if (thrown instanceof RuntimeException exception) {
+            throw exception;
+        } else if (thrown instanceof Error error) {
+            throw error;
         }
     }
 
-    @Override
-    public void close() {
+    void close() {
         isClosed = true;
         List.copyOf(alive).forEach(this::resume);
     }

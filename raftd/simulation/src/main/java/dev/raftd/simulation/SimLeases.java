@@ -15,6 +15,7 @@ import dev.raftd.server.store.kv.KeyRange;
 import dev.raftd.server.store.kv.LimitCommand;
 import dev.raftd.server.store.kv.Operation;
 import dev.raftd.server.store.kv.RangeQuery;
+import dev.raftd.server.store.kv.Requester;
 import dev.raftd.server.store.kv.StoreView;
 import dev.raftd.server.store.kv.TimelineCommand;
 import dev.raftd.server.store.kv.Write;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Clients that own leases. Checks that a lease expires only after its time to live has passed without a renewal, that it always
 /// expires eventually, and that it never lives again once a renewal has reported it gone.
-final class SimLeases {
+final class SimLeases implements ClientRules {
     static final KeyRange KEYS = KeyRange.prefix(Bytes.utf8("leased/"));
     private static final int LEASES = 3;
     private static final int KEY_COUNT = 10;
@@ -62,6 +63,7 @@ final class SimLeases {
         }
     }
 
+    private final Rules rules;
     private final World world;
     private final SimRequests requests;
     private final SeededRandom random;
@@ -71,10 +73,11 @@ final class SimLeases {
     private final TreeMap<Long, LeaseLifetime> previous = new TreeMap<>();
     private long checkpointClockMillis;
 
-    SimLeases(World world) {
+    SimLeases(World world, Rules rules, Requester root) {
         this.world = world;
+        this.rules = rules;
         random = world.random.fork("leases");
-        requests = new SimRequests(world, random);
+        requests = new SimRequests(world, rules.stores, root, random);
     }
 
     void begin() {
@@ -111,7 +114,8 @@ final class SimLeases {
     }
 
     /// Called when a leader appends an entry. If the entry expires a lease, sends a renewal that races with the commit.
-    void proposed(SimProcess leader, Entry e) {
+    @Override
+    public void proposed(SimProcess leader, Entry e) {
         if (e.type() == EntryType.NORMAL && !world.haveFaultsEnded()
                 && CommandCodec.decode(e.data()) instanceof DecodedEntry.DecodedCommand d
                 && d.proposal().command() instanceof Command.ExpireLease expire) {
@@ -171,8 +175,8 @@ final class SimLeases {
                 lifetime.renewedNanos, lifetime.endedNanos);
     }
 
-    /// Called when a committed command is applied.
-    void committed(Entry e, Command command) {
+    @Override
+    public void committed(Entry e, Command command) {
         switch (command) {
             case Command.GrantLease grant -> {
                 LeaseLifetime replaced = current.put(grant.id(),
@@ -184,7 +188,7 @@ final class SimLeases {
             case Command.RevokeLease revoke -> ended(revoke.id(), 0);
             case Command.ExpireLease expire -> {
                 world.coverage.hit("lease expired");
-                ended(expire.id(), world.node(world.rules.logs.leader(e.term())).clockRate());
+                ended(expire.id(), world.node(rules.logs.leader(e.term())).clockRate());
             }
             case Command.CheckpointLeases checkpoint -> checkpointed(checkpoint);
             case AuthCommand _,LimitCommand _,TimelineCommand _,FollowCommand _ -> {}
@@ -249,7 +253,8 @@ final class SimLeases {
     }
 
     /// Checks that a member's store has no keys attached to leases that have ended.
-    void check(SimProcess process, StoreView store) {
+    @Override
+    public void check(SimProcess process, StoreView store) {
         for (KeyValue kv : store.range(KEYS.from(), null, Integer.MAX_VALUE)) {
             world.check(kv.lease() == 0 || store.lease(kv.lease()) != null, Rule.LEASE,
                     "member %d has %s with lease %d, which has ended, at index %d", process.id(), kv.key(), kv.lease(),

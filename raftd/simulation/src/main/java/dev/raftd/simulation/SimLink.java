@@ -21,7 +21,7 @@ final class SimLink {
     private final SimProcess from;
     private final MemoryPort port;
     private final long peer;
-    private final SimNet.Path path;
+    private final String url;
     private final SendQueue queue;
     private SimLinkState state = SimLinkState.DOWN;
     private @Nullable SimConnection connection;
@@ -34,13 +34,17 @@ final class SimLink {
     private long silentSinceNanos;
     private long lastReceivedNanos;
 
-    SimLink(World world, SimProcess from, MemoryPort port, long peer) {
+    SimLink(World world, SimProcess from, MemoryPort port, long peer, String url) {
         this.world = world;
         this.from = from;
         this.port = port;
         this.peer = peer;
-        path = world.net.path(from.id(), peer);
+        this.url = url;
         queue = new SendQueue(world.parameters.network().queueMessages(), Long.MAX_VALUE);
+    }
+
+    String url() {
+        return url;
     }
 
     @Nullable
@@ -113,7 +117,8 @@ final class SimLink {
         queue.accept();
         int attemptId = ++attempt;
         MemoryPort.Hello hello = port.hello(peer);
-        path.travel(() -> arrive(hello, attemptId));
+        SimNet.Path path = world.net.pathTo(from.node(), url);
+        path.travel(() -> arrive(path, hello, attemptId));
         world.events.after(world.parameters.electionNanos() + 100_000_000, () -> {
             if (attemptId == attempt && state == SimLinkState.CONNECTING) {
                 disconnected(attemptId);
@@ -121,10 +126,9 @@ final class SimLink {
         });
     }
 
-    private void arrive(MemoryPort.Hello hello, int attemptId) {
-        SimNode node = world.nodes.get(peer);
-        SimProcess to = node == null ? null : node.process();
-        if (to == null || !to.isServing() || path.isRefusing()) {
+    private void arrive(SimNet.Path path, MemoryPort.Hello hello, int attemptId) {
+        SimProcess to = path.receiverAt(url);
+        if (to == null || path.isRefusing()) {
             path.back().travel(() -> disconnected(attemptId));
             return;
         }
@@ -139,12 +143,14 @@ final class SimLink {
 
     private void opened(MemoryPort.OpenedConnection opening, SimProcess to, MemoryPort.Hello hello, SimConnection[] created,
             int attemptId) {
+        SimNet.Path path = world.net.path(from.node().id(), to.node().id());
         MemoryPort.Inbound inbound = opening.inbound();
         if (inbound == null) {
             path.back().travel(() -> rejected(opening, attemptId));
             return;
         }
-        world.rules.connected(from, to);
+        world.observer.connected(from, to);
+        to.daemon().accepted(from);
         created[0] = new SimConnection(world, path, to, hello, inbound, this::delivered, () -> disconnected(attemptId));
         to.transport().accepted(created[0]);
         path.back().travel(() -> connected(created[0], attemptId));
@@ -152,10 +158,10 @@ final class SimLink {
 
     private void rejected(MemoryPort.OpenedConnection opening, int attemptId) {
         if (!isClosed()) {
-            port.rejected(peer, opening.refusal());
+            from.daemon().rejected(() -> port.rejected(peer, opening.refusal()));
         }
         world.coverage.hit("connection rejected: " + opening.refusal());
-        world.trace.line(from.id(), "is rejected by member " + peer + ": " + opening.refusal());
+        from.node().trace("is rejected by member " + peer + ": " + opening.refusal());
         disconnected(attemptId);
     }
 
@@ -165,7 +171,7 @@ final class SimLink {
             return;
         }
         state = SimLinkState.UP;
-        world.trace.line(from.id(), "connected to member " + peer);
+        from.node().trace("connected to member " + peer);
         connection = created;
         failures = 0;
         silentSinceNanos = world.events.nowNanos();
@@ -178,7 +184,7 @@ final class SimLink {
             return;
         }
         state = SimLinkState.DOWN;
-        world.trace.line(from.id(), "has no connection to member " + peer);
+        from.node().trace("has no connection to member " + peer);
         previous = connection == null ? previous : connection;
         connection = null;
         queue.refuse();

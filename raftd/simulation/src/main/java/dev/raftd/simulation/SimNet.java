@@ -5,14 +5,18 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/// The network, with separate faults and delays for each direction between two members.
+/// The network, with separate faults and delays for each direction between two machines.
 final class SimNet {
     private static final long RETRY_NANOS = 20_000_000;
+    private static final long NO_MACHINE = 0;
+    /// Longer than any run.
+    private static final long UNTIL_HEALED_NANOS = 86_400 * RunParameters.SECOND;
 
     private record Blocked(long sinceNanos, Runnable arrival) {}
 
-    /// One direction between two members.
+    /// One direction between two machines.
     final class Path {
         private final long from;
         private final long to;
@@ -79,6 +83,13 @@ final class SimNet {
             world.events.after(delayNanos(), () -> arrive(arrival));
         }
 
+        /// Like [#travel], for a single request whose sender soon gives up: a cut or a loss drops it.
+        void offer(Runnable arrival) {
+            if (!isCut() && !isRefusing() && !isAffectedBy(FaultKind.LOSS)) {
+                travel(arrival);
+            }
+        }
+
         private void arrive(Runnable arrival) {
             if (isBlocked()) {
                 blocked.add(new Blocked(world.events.nowNanos(), arrival));
@@ -105,6 +116,20 @@ final class SimNet {
         /// Whether a continuous fault affects the current frame.
         boolean isAffectedBy(FaultKind noise) {
             return !noiseEnded && world.parameters.has(noise) && random.perMillion(world.parameters.network().noisePpm());
+        }
+
+        /// The member at the other end, if it serves and its machine still has the URL.
+        @Nullable
+        SimProcess receiverAt(String url) {
+            SimProcess member = world.memberAt(url);
+            return member != null && member.node().id() == to ? member : null;
+        }
+
+        /// Whether a connection that arrives now is refused.
+        boolean findsPortClosed() {
+            SimNode node = world.nodes.get(to);
+            boolean isOpen = (node != null && node.member() != null) || portHeldUntilNanos.getOrDefault(to, 0L) > world.events.nowNanos();
+            return !isOpen || isRefusing();
         }
 
         Path back() {
@@ -134,6 +159,12 @@ final class SimNet {
         return paths.computeIfAbsent(from << 20 | to, key -> new Path(from, to));
     }
 
+    /// The path to the machine that has a URL now, or to none.
+    Path pathTo(SimNode from, String url) {
+        SimNode to = world.at(url);
+        return path(from.id(), to == null ? NO_MACHINE : to.id());
+    }
+
     void cut(long a, long b, long nanos) {
         path(a, b).cut(nanos);
         path(b, a).cut(nanos);
@@ -143,8 +174,8 @@ final class SimNet {
     void restartProxy(long id, long nanos) {
         for (SimNode other : world.nodes.values()) {
             path(other.id(), id).refuse(nanos);
-            SimProcess process = other.process();
-            SimLink link = process != null && process.isServing() ? process.transport().link(id) : null;
+            SimProcess process = other.member();
+            SimLink link = process == null ? null : process.transport().linkTo(world.node(id));
             if (link != null) {
                 link.reset();
             }
@@ -156,12 +187,13 @@ final class SimNet {
         portHeldUntilNanos.merge(id, world.events.nowNanos() + nanos, Math::max);
     }
 
-    /// Whether a connection that arrives now finds the port closed.
-    boolean isRefused(long from, long to) {
-        SimNode node = world.nodes.get(to);
-        SimProcess process = node == null ? null : node.process();
-        boolean isOpen = (process != null && process.isServing()) || portHeldUntilNanos.getOrDefault(to, 0L) > world.events.nowNanos();
-        return !isOpen || path(from, to).isRefusing();
+    /// Whether two machines can exchange a question and its answer now.
+    boolean isConnected(SimNode a, SimNode b) {
+        return !path(a.id(), b.id()).isCut() && !path(b.id(), a.id()).isCut();
+    }
+
+    void resumeNoise() {
+        noiseEnded = false;
     }
 
     /// Ends the loss, duplication and reordering of frames.
@@ -173,7 +205,13 @@ final class SimNet {
         paths.values().forEach(Path::heal);
     }
 
-    /// Blocks all messages to and from a member.
+    /// Cuts a machine off until the network is healed.
+    void isolate(SimNode machine) {
+        world.trace.line(0, machine.name() + " is cut off");
+        isolate(machine.id(), UNTIL_HEALED_NANOS);
+    }
+
+    /// Blocks all messages to and from a machine.
     void isolate(long id, long nanos) {
         for (long other : world.nodes.keySet()) {
             cut(id, other, nanos);

@@ -1,12 +1,11 @@
 package dev.raftd.simulation;
 
 import dev.raftd.server.base.disk.StorageException;
-import dev.raftd.server.replica.host.Bootstrap;
 import dev.raftd.server.replica.host.DiskStalledException;
 import dev.raftd.simulation.disk.SimDisk;
 import org.jspecify.annotations.Nullable;
 
-/// A member's machine, whose disk and clock outlive its processes.
+/// A machine. Its clock outlives its processes, and the machine outlives its volumes, its addresses and its member ids.
 final class SimNode {
     enum MachineState {
         DOWN,
@@ -16,25 +15,34 @@ final class SimNode {
         HALTED
     }
 
+    static final long RESTART_NANOS_MAX = 300 * RunParameters.MILLIS;
+
     private final World world;
     private final long id;
-    private final Bootstrap bootstrap;
+    private final String name;
+    private final SimDaemon.Program program;
     private final NodeDisk device;
     private final long clockRate;
+    private String url;
     private SimDisk disk = new SimDisk();
     private @Nullable SimProcess process;
     private MachineState state = MachineState.DOWN;
     private int runs;
+    /// Counts the calls of [#stop], which cancel the scheduled starts.
+    private int stops;
     private long pausedUntilNanos;
     private boolean damaged;
     private boolean diskFailed;
     private int firstRunAfterDataLoss = Integer.MAX_VALUE;
     private long bytesMax = Long.MAX_VALUE;
 
-    SimNode(World world, long id, Bootstrap bootstrap) {
+    /// @param id the machine's number, above 0
+    SimNode(World world, long id, String name, String url, SimDaemon.Program program) {
         this.world = world;
         this.id = id;
-        this.bootstrap = bootstrap;
+        this.name = name;
+        this.url = url;
+        this.program = program;
         device = new NodeDisk(world, this);
         clockRate = world.parameters.has(FaultKind.CLOCK_RATES) ? world.random.fork("clock", id).between(500, 2000) : 1000;
         disk.device(device);
@@ -48,13 +56,53 @@ final class SimNode {
         return state;
     }
 
-    Bootstrap bootstrap() {
-        return bootstrap;
+    String name() {
+        return name;
+    }
+
+    /// The peer URL.
+    String url() {
+        return url;
+    }
+
+    SimDaemon.Program program() {
+        return program;
     }
 
     @Nullable
     SimProcess process() {
         return process;
+    }
+
+    /// The process, if it has finished starting; otherwise null.
+    @Nullable
+    SimProcess member() {
+        return process != null && process.isServing() ? process : null;
+    }
+
+    String role() {
+        SimProcess member = member();
+        if (member == null) {
+            return switch (state) {
+                case DOWN, UP -> "down";
+                case STARTING -> "recovering";
+                case HALTED -> "halted";
+            };
+        }
+        return switch (member.turns().status().state()) {
+            case LEADER -> "leader";
+            case FOLLOWER -> "follower";
+            case CANDIDATE, PRE_CANDIDATE -> "candidate";
+        };
+    }
+
+    String describe() {
+        SimProcess member = member();
+        return member == null ? role() : (member.id() == id ? "" : "id " + member.id() + ", ") + StateText.of(member.turns());
+    }
+
+    void trace(String step) {
+        world.trace.line(id, step);
     }
 
     SimDisk disk() {
@@ -139,22 +187,21 @@ final class SimNode {
         runs++;
         SimProcess started = new SimProcess(world, this, runs);
         process = started;
-        world.trace.line(id, "starts, run " + runs);
-        try {
-            started.open(disk);
-        } catch (SimDisk.Crash gone) {
-            return;
-        } catch (Throwable cause) {
-            started.failed(cause);
-            return;
-        }
-        if (started.isAlive()) {
-            state = MachineState.UP;
-        }
+        trace("starts, run " + runs);
+        started.start();
+    }
+
+    void markUp() {
+        state = MachineState.UP;
     }
 
     void startAfter(long nanos) {
-        world.events.after(nanos, this::start);
+        int stopsBefore = stops;
+        world.events.after(nanos, () -> {
+            if (stops == stopsBefore) {
+                start();
+            }
+        });
     }
 
     private void endProcess() {
@@ -174,7 +221,7 @@ final class SimNode {
         if (process == null) {
             return;
         }
-        world.trace.line(id, "is killed");
+        trace("is killed");
         endProcess();
         disk = disk.killProcess();
     }
@@ -183,22 +230,82 @@ final class SimNode {
         if (state == MachineState.HALTED) {
             return;
         }
-        world.trace.line(id, "loses power");
+        trace("loses power");
         if (process != null) {
             process.powerCut();
         }
         endProcess();
-        world.rules.powerCut(this);
-        SimDisk remaining = disk.crash(random.splittable());
+        world.observer.powerCut(this);
+        attach(disk.crash(random.splittable()));
+    }
+
+    private void attach(SimDisk other) {
         disk.powerOff();
-        disk = remaining;
+        disk = other;
         disk.device(device);
         disk.bytesMax(bytesMax);
     }
 
+    /// Cuts the power. The machine stays off, even if a start was scheduled.
+    void stop() {
+        stops++;
+        cutPower(world.random);
+    }
+
+    /// Cuts the power for a moment.
+    void restart() {
+        stop();
+        startAfter(world.random.between(0, RESTART_NANOS_MAX));
+    }
+
+    /// Cuts the power, and gives the machine another peer URL.
+    void moveTo(String otherUrl) {
+        stop();
+        url = otherUrl;
+        trace("moves to " + url);
+    }
+
+    /// Cuts the power, and attaches another volume, with which the machine may start.
+    void replaceVolume(SimDisk volume) {
+        stop();
+        trace(volume.list().isEmpty() ? "gets an empty volume" : "gets an old copy of its volume");
+        damaged = false;
+        state = MachineState.DOWN;
+        attach(volume);
+    }
+
+    /// Cuts the power during one of the next disk operations; the machine then restarts.
+    void cutPowerAfter(long operations) {
+        disk.crashAt(disk.operations() + operations);
+    }
+
+    void cancelPowerCut() {
+        disk.crashAt(Long.MAX_VALUE);
+    }
+
+    /// Completes a power cut that [#cutPowerAfter] has scheduled, if it has occurred.
+    void restartIfPowerFailed() {
+        try {
+            var _ = disk.list();
+        } catch (SimDisk.Crash gone) {
+            world.coverage.hit("power cut during a write");
+            restart();
+        }
+    }
+
+    /// Runs an operator's access to the volume, which takes no time and meets no fault of the device.
+    void operate(Runnable access) {
+        disk.device(SimDisk.Device.HEALTHY);
+        try {
+            access.run();
+        } finally {
+            disk.device(device);
+        }
+    }
+
     /// Stops the member permanently.
     void halt(String why) {
-        world.trace.line(id, "stays down: " + why);
+        trace("stays down: " + why);
         state = MachineState.HALTED;
         kill();
     }
@@ -211,15 +318,12 @@ final class SimNode {
         return firstRunAfterDataLoss;
     }
 
-    /// Replaces the machine's disk.
+    /// Starts the member once more on another disk, after which the others must reject it.
     void replaceDisk(SimDisk other) {
-        world.trace.line(id, "continues with another disk");
+        trace("continues with another disk");
         kill();
         firstRunAfterDataLoss = runs + 1;
-        disk.powerOff();
-        disk = other;
-        disk.device(device);
-        disk.bytesMax(bytesMax);
+        attach(other);
         start();
     }
 
@@ -232,7 +336,7 @@ final class SimNode {
 
     /// Called when the process stops because of an error.
     void failed(Throwable cause) {
-        world.trace.line(id, "ends: " + ErrorText.of(cause));
+        trace("ends: " + ErrorText.of(cause));
         boolean isCorrupt = cause instanceof StorageException e && e.code() == StorageException.StorageFault.CORRUPT;
         if (isCorrupt && process != null && process.wasReadCorrupted()) {
             world.coverage.hit("corrupted read detected");
@@ -242,7 +346,7 @@ final class SimNode {
             world.coverage.hit("damaged data detected");
             halt("its data is damaged");
         } else if (!diskFailed || isCorrupt || !(cause instanceof StorageException || cause instanceof DiskStalledException)) {
-            world.violated(isCorrupt ? Rule.STARTS : Rule.NO_BUG, "member " + id + " ended: " + ErrorText.withStackTrace(cause));
+            world.violated(isCorrupt ? Rule.STARTS : Rule.NO_BUG, name + " ended: " + ErrorText.withStackTrace(cause));
             kill();
         } else {
             kill();

@@ -1,7 +1,7 @@
 package dev.raftd.simulation;
 
 import dev.raftd.api.StatusResponse;
-import dev.raftd.raft.LogState;
+import dev.raftd.raft.Logger;
 import dev.raftd.raft.StateType;
 import dev.raftd.server.base.disk.StorageException;
 import dev.raftd.server.base.reply.Result;
@@ -9,6 +9,7 @@ import dev.raftd.server.lifecycle.archive.CommitListener;
 import dev.raftd.server.lifecycle.incarnation.KnownPeers;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.ReplicaTurns;
+import dev.raftd.server.replica.host.Bootstrap;
 import dev.raftd.server.replica.host.ReplicaConfig;
 import dev.raftd.server.replica.host.ReplicaListeners;
 import dev.raftd.server.replica.host.Transport;
@@ -23,22 +24,21 @@ import dev.raftd.server.store.log.DataDir;
 import dev.raftd.server.store.log.Identity;
 import dev.raftd.server.store.log.SegmentedLog;
 import dev.raftd.simulation.disk.SimDisk;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One run of a member: a replica whose threads are simulated by events.
+/// One run of a member: a [SimDaemon] around a replica whose threads are simulated by events.
 ///
 ///     raft-loop    a turn shortly after an input arrives, and at each tick
 ///     log-writer   a turn shortly after there is work; its syncs take time, during which the loop continues
 ///     watches      one task at a time
 ///     background   one event per task
 final class SimProcess {
-    static final long CLUSTER = 42;
     private static final long IDLE_NANOS = 1_000_000_000L;
     private static final long BUSY_NANOS = 1_000_000;
     private static final long NEVER = Long.MAX_VALUE;
@@ -48,6 +48,9 @@ final class SimProcess {
     private final SimNode node;
     private final int run;
     private final SeededRandom random;
+    private final SimDaemon daemon;
+    private final SeededRandom names;
+    private @Nullable Identity identity;
     private boolean alive = true;
     private boolean writing;
     private boolean wasReadCorrupted;
@@ -63,7 +66,7 @@ final class SimProcess {
     private @Nullable SimTransport transport;
     private @Nullable Replica replica;
     private @Nullable ReplicaTurns turns;
-    private @Nullable Watches watches;
+    private final Watches watches = new Watches(() -> replica().store(), this::queueWatchTask);
     /// The queued tasks of the watches thread.
     private final Queue<Runnable> watchTasks = new ArrayDeque<>();
     /// Number of background tasks that are queued or running.
@@ -76,14 +79,30 @@ final class SimProcess {
         this.node = node;
         this.run = run;
         random = world.random.fork("process", node.id() << 20 | run);
+        names = random.fork("names");
+        daemon = node.program().launch(this);
     }
 
     SimNode node() {
         return node;
     }
 
+    /// The member's id. It is the machine's number until the process has read its volume.
     long id() {
-        return node.id();
+        return identity == null ? node.id() : identity.memberId();
+    }
+
+    SimDaemon daemon() {
+        return daemon;
+    }
+
+    Identity identity() {
+        return Objects.requireNonNull(identity);
+    }
+
+    /// A generator for one purpose in this process.
+    SeededRandom random(String name) {
+        return random.fork(name);
     }
 
     boolean isAlive() {
@@ -108,7 +127,7 @@ final class SimProcess {
     }
 
     Watches watches() {
-        return Objects.requireNonNull(watches);
+        return watches;
     }
 
     SimTransport transport() {
@@ -117,6 +136,11 @@ final class SimProcess {
 
     KnownPeers knownPeers() {
         return Objects.requireNonNull(knownPeers);
+    }
+
+    /// Whether this member has stored the other one's current incarnation.
+    boolean knows(SimProcess other) {
+        return knownPeers().isStored(other.id(), other.knownPeers().self().current());
     }
 
     SegmentedLog log() {
@@ -131,46 +155,61 @@ final class SimProcess {
         return node.localNanos(world.events.nowNanos());
     }
 
-    /// Starts up in the same order as the daemon: data directory, log, replica.
-    void open(SimDisk disk) {
-        DataDir dir = DataDir.open(disk, new Identity(id(), CLUSTER));
-        CrashRecovery.Recovered recovered = CrashRecovery.open(dir, world.parameters.disk().log());
+    void start() {
+        var _ = tryRun(this::start, daemon::start);
+    }
+
+    /// Begins a new incarnation on the recovered files.
+    MemberFiles open(DataDir dir, CrashRecovery.Recovered recovered, BooleanSupplier missesChange) {
+        identity = dir.identity();
         recovery = recovered;
-        knownPeers = MemberFiles.start(dir, recovered, random.fork("names")::nextLong, () -> false).knownPeers();
-        world.rules.recovered(this);
-        String url = url(id());
-        StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(id(), "member-" + id(), Identity.hex(CLUSTER), "sim",
-                new StatusResponse.Urls(url, "http://client" + id()), "memory");
+        MemberFiles files = MemberFiles.start(dir, recovered, names::nextLong, missesChange);
+        knownPeers = files.knownPeers();
+        return files;
+    }
+
+    /// Creates the replica, whose threads do not run yet.
+    void load(ReplicaConfig settings, Bootstrap bootstrap, ReplicaListeners listeners) {
+        CrashRecovery.Recovered recovered = Objects.requireNonNull(recovery);
+        SnapshotFiles snapshots = new SnapshotFiles(recovered.snapshots());
+        replica = new Replica(settings, recovered, bootstrap, new Replica.ReplicaEnvironment(receiver -> transport(receiver, snapshots),
+                this::background, this::fatal, this::localNanos, PeerProbe.NONE, this::removed), listeners);
+    }
+
+    /// The settings that follow from the machine and from the run's parameters.
+    ReplicaConfig configure(String name, Logger logger, ReplicaConfig.StoreLimits store) {
+        StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(id(), name, Identity.hex(identity().clusterId()), "sim",
+                new StatusResponse.Urls(node.url(), "http://client" + node.id()), "memory");
         SeededRandom timeouts = random.fork("timeouts");
-        ReplicaConfig config = new ReplicaConfig(self,
+        return new ReplicaConfig(self,
                 new ReplicaConfig.ReplicaTiming(world.parameters.tickMillis(), world.parameters.electionTicks(),
-                        ticks -> ticks + timeouts.below(ticks), () -> Instant.ofEpochMilli(world.events.nowNanos() / 1_000_000)),
-                world.parameters.limits(), random.fork("incarnation").nextLong(), world.trace.logger(id()),
-                ReplicaConfig.JourneyConfig.MINIMAL,
-                world.values.limits(random.fork("values")))
-                .with(world.features);
-        SnapshotFiles files = new SnapshotFiles(recovered.snapshots());
-        watches = new Watches(() -> replica().store(), this::queueWatchTask);
-        Replica created = new Replica(config, recovered, node.bootstrap(),
-                new Replica.ReplicaEnvironment(receiver -> transport(receiver, files),
-                        this::background, this::fatal, this::localNanos, PeerProbe.NONE, this::removed),
-                new ReplicaListeners(watches, List.of(new CommitObserver()), null));
-        replica = created;
-        turns = new ReplicaTurns(created);
-        if (turns.store().appliedIndex() > recovered.snapshot().index()) {
+                        ticks -> ticks + timeouts.below(ticks), world::wallClock),
+                world.parameters.limits(), random.fork("incarnation").nextLong(), logger, ReplicaConfig.JourneyConfig.MINIMAL, store);
+    }
+
+    /// Starts the threads of the loaded replica, and opens the peer port.
+    void serve() {
+        transport().start();
+        turns = new ReplicaTurns(replica());
+        node.markUp();
+        if (turns.store().appliedIndex() > Objects.requireNonNull(recovery).snapshot().index()) {
             world.coverage.hit("started from the index file");
         }
-        observe(() -> world.rules.started(this));
+        observe(() -> world.observer.started(this));
         wakeLoop();
         wakeWriter();
+    }
+
+    List<CommitListener> commitObservers() {
+        return List.of(new CommitObserver());
     }
 
     /// Shows commits to the rules before the member acts on them. It can answer a client and then stop, all within one turn.
     private final class CommitObserver implements CommitListener {
         @Override
         public void committed(long index, long earliestMillis, long latestMillis) {
-            if (turns != null && index > world.rules.logs.committed().last()) {
-                observe(() -> world.rules.logs.check(SimProcess.this));
+            if (turns != null) {
+                world.observer.committed(SimProcess.this, index);
             }
         }
 
@@ -178,10 +217,6 @@ final class SimProcess {
         public void applied(long index, long revision, long hash) {
             // the stores are compared after the turn
         }
-    }
-
-    static String url(long id) {
-        return "http://peer" + id;
     }
 
     private Transport transport(Replica receiver, SnapshotFiles files) {
@@ -236,6 +271,8 @@ final class SimProcess {
             checks.run();
         } catch (SimDisk.Crash gone) {
             world.coverage.hit("member stops instead of returning a value");
+        } catch (BrokenInvariant broken) {
+            failed(broken);
         } finally {
             node.device().spareReads(false);
         }
@@ -268,8 +305,14 @@ final class SimProcess {
         loopAt(world.events.nowNanos() + 1_000 + random.below(20_000));
     }
 
+    /// Runs a turn of the loop at once, for a caller that cannot wait in virtual time.
+    void loopNow() {
+        loopDueNanos = world.events.nowNanos();
+        loopTurn(loopDueNanos);
+    }
+
     private void loopAt(long nanos) {
-        if (nanos < loopDueNanos && alive) {
+        if (nanos < loopDueNanos && isServing()) {
             loopDueNanos = nanos;
             world.events.at(nanos, () -> loopTurn(nanos));
         }
@@ -286,31 +329,15 @@ final class SimProcess {
         }
         boolean more;
         try {
-            more = loop();
+            more = world.observer.turn(this, () -> turns().loop(localNanos()));
             inspectIfDue();
-        } catch (SimDisk.Crash gone) {
-            return;
         } catch (Throwable cause) {
             failed(cause);
             return;
         }
-        observe(() -> world.rules.afterLoop(this));
+        observe(() -> world.observer.afterLoop(this));
         wakeWriter();
         loopAt(more ? world.events.nowNanos() + 1_000 : node.worldNanos(turns.nextTurnNanos()));
-    }
-
-    private boolean loop() {
-        CatchUpCheck check = world.rules.catchUp;
-        if (check == null) {
-            return turns().loop(localNanos());
-        }
-        LogState before = turns().log();
-        long readBytes = turns().readLogBytes();
-        boolean more = turns().loop(localNanos());
-        if (turns().log().applied() == before.applied() && turns().log().lastIndex() == before.lastIndex()) {
-            check.readInTurn(this, turns().readLogBytes() - readBytes);
-        }
-        return more;
     }
 
     /// Inspects the member after its first turn and then regularly, to find crashes in the status and in the diagnosis.
@@ -319,7 +346,7 @@ final class SimProcess {
             // over time, this selects compacted, stored and absent entries
             turns().inspect(loopTurns % (turns().log().lastIndex() + 2));
             world.coverage.hit("member inspected");
-            new HealthRules(world).check();
+            world.observer.inspected();
         }
     }
 
@@ -365,7 +392,12 @@ final class SimProcess {
                 long turn = ++writerTurns;
                 world.events.after(IDLE_NANOS, () -> idle(turn));
             }
-            case IDLE -> {}
+            case IDLE -> {
+                if (turns.isWriterDue()) {
+                    // the member holds back its writes, and the thread sleeps until the next tick wakes it
+                    fullUntilNanos = world.events.nowNanos() + IDLE_NANOS;
+                }
+            }
             case DISK_FULL -> {
                 world.coverage.hit("writes wait for space");
                 fullUntilNanos = world.events.nowNanos() + IDLE_NANOS;
@@ -381,8 +413,6 @@ final class SimProcess {
             ReplicaTurns.WriterTurn written = turns().write();
             afterWriting();
             return alive ? written : null;
-        } catch (SimDisk.Crash gone) {
-            return null;
         } catch (Throwable cause) {
             failed(cause);
             return null;
@@ -393,7 +423,7 @@ final class SimProcess {
 
     private void afterWriting() {
         if (alive) {
-            world.rules.afterWriting(this);
+            world.observer.afterWriting(this);
             wakeLoop();
         }
     }
@@ -407,8 +437,6 @@ final class SimProcess {
             turns().writerIdle();
             wroteSinceIdle = false;
             afterWriting();
-        } catch (SimDisk.Crash gone) {
-            return;
         } catch (Throwable cause) {
             failed(cause);
         } finally {
@@ -457,6 +485,13 @@ final class SimProcess {
         }
     }
 
+    /// Runs a task later, unless the process has ended by then. Unlike [#run], it does not wake the loop.
+    void after(long nanos, Runnable task) {
+        world.events.after(nanos, () -> {
+            var _ = tryRun(() -> after(0, task), task);
+        });
+    }
+
     /// Runs a task, or postpones it until the end of a pause.
     ///
     /// @return whether the task ran
@@ -465,56 +500,71 @@ final class SimProcess {
             world.events.at(node.pausedUntilNanos(), retry);
             return false;
         }
+        return call(task);
+    }
+
+    /// Runs a task at once, even during a pause.
+    ///
+    /// @return whether the task has completed
+    boolean call(Runnable task) {
         if (!alive) {
             return false;
         }
         try {
             task.run();
             return true;
-        } catch (SimDisk.Crash gone) {
-            return false;
         } catch (Throwable cause) {
             failed(cause);
             return false;
         }
     }
 
-    /// Ends the process, as the daemon does on a fatal error. Never returns.
+    /// The daemon's handler of fatal errors. It returns only if the daemon outlives the error.
     private void fatal(Throwable cause) {
         failed(cause);
-        throw new SimDisk.Crash();
+        if (!alive || world.events.isStopped()) {
+            throw new SimDisk.Crash();
+        }
     }
 
     /// Called when one of the process's threads ends with an error.
     void failed(Throwable cause) {
-        if (alive && !world.events.isStopped() && !(cause instanceof SimDisk.Crash)) {
-            if (transport != null) {
-                transport.announceExit();
-            }
-            node.failed(cause);
+        if (!alive || world.events.isStopped()) {
+            return;
+        }
+        switch (cause) {
+            case SimDisk.Crash _ -> node.restartIfPowerFailed();
+            case BrokenInvariant _ -> world.violated("on " + node.name() + ": ", cause);
+            default -> daemon.halt(cause);
         }
     }
 
-    /// Called when the member has been removed. The process shuts down, as the daemon does.
+    /// Ends the process because of an error, which an injected fault must explain.
+    void exit(Throwable cause) {
+        announceExit();
+        node.failed(cause);
+    }
+
+    void announceExit() {
+        notifyPeers(peer -> peer.replica().exitAnnounced(id()));
+    }
+
+    /// Sends a notice to each peer, outside of the links.
+    void notifyPeers(Consumer<SimProcess> arrival) {
+        if (transport != null) {
+            transport.notifyPeers(arrival);
+        }
+    }
+
     private void removed() {
         world.events.after(1_000_000, () -> {
-            if (alive) {
-                world.coverage.hit("removed member stops");
-                node.halt("it was removed");
-            }
+            var _ = call(daemon::stopAfterRemoval);
         });
     }
 
     /// Whether the process's disk is missing data from earlier runs.
     boolean hasLostData() {
         return run >= node.firstRunAfterDataLoss();
-    }
-
-    /// Called when another member reports that this member lost data. The process stops, as the daemon does.
-    void onDataLossReported(long reporter) {
-        if (alive) {
-            node.onDataLossReported(reporter);
-        }
     }
 
     void powerCut() {
@@ -529,7 +579,7 @@ final class SimProcess {
         if (transport != null) {
             transport.ended();
             // the kernel closes the sockets of a process in any order
-            world.net.holdPort(id(), random.percent(50) ? 0 : random.between(0, world.parameters.tickMillis() * RunParameters.MILLIS / 4));
+            world.net.holdPort(node.id(), random.percent(50) ? 0 : random.between(0, world.parameters.tickMillis() * RunParameters.MILLIS / 4));
         }
     }
 }

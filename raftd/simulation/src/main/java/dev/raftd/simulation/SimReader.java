@@ -16,12 +16,14 @@ final class SimReader {
     /// The first process id under which the reader's writes are recorded. It is higher than any client's id.
     private static final long PROCESS_ID_MIN = 1L << 40;
 
+    private final Workload workload;
     private final World world;
     private final SeededRandom random;
     private int writes;
 
-    SimReader(World world) {
-        this.world = world;
+    SimReader(Workload workload) {
+        this.workload = workload;
+        world = workload.world;
         random = world.random.fork("reader");
     }
 
@@ -54,14 +56,14 @@ final class SimReader {
         if (leader.node().isPaused()) {
             return;
         }
-        long before = world.rules.stores.acknowledged();
+        long before = workload.rules.stores.acknowledged();
         KeyWrite put = KeyWrite.put(key(), Bytes.utf8("reader" + writes++), KeyWrite.UNCONDITIONAL);
-        int operation = world.records.begin(PROCESS_ID_MIN + writes, new OperationRequest.WriteRequest(put, null));
-        leader.requests().write(world.users.root(), put, null, (Result<WriteResponse> answer) -> {
+        int operation = workload.rules.records.begin(PROCESS_ID_MIN + writes, new OperationRequest.WriteRequest(put, null));
+        leader.requests().write(workload.users.root(), put, null, (Result<WriteResponse> answer) -> {
             if (answer instanceof Result.Ok<WriteResponse> ok) {
                 afterThisTurn(() -> {
-                    world.rules.stores.written(leader, ok.value(), before);
-                    world.records.writeCompleted(operation, ok.value());
+                    workload.rules.stores.written(leader, ok.value(), before);
+                    workload.rules.records.writeCompleted(operation, ok.value());
                     acknowledged.run();
                 });
             }
@@ -78,12 +80,12 @@ final class SimReader {
             world.events.at(process.node().pausedUntilNanos(), () -> read(process));
             return;
         }
-        long before = world.rules.stores.acknowledged();
+        long before = workload.rules.stores.acknowledged();
         List<Bytes> keys = List.of(key());
         process.read(false, answer -> {
             if (answer instanceof Result.Ok<StoreView>(StoreView store)) {
                 afterThisTurn(() -> {
-                    process.readValues(() -> world.rules.stores.read(store, before, false, keys));
+                    process.readValues(() -> workload.rules.stores.read(store, before, false, keys));
                     process.close(store);
                 });
             }

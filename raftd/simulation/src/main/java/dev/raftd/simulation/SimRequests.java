@@ -13,11 +13,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends requests to any member. Each request gets a response or times out.
 final class SimRequests {
+    private final StoreRules stores;
+    private final Requester root;
     private final World world;
     private final SeededRandom random;
 
-    SimRequests(World world, SeededRandom random) {
+    SimRequests(World world, StoreRules stores, Requester root, SeededRandom random) {
         this.world = world;
+        this.stores = stores;
+        this.root = root;
         this.random = random;
     }
 
@@ -45,7 +49,7 @@ final class SimRequests {
         if (done.result() instanceof WriteResult.DeferredRead) {
             world.coverage.hit("deferred result read");
         }
-        world.rules.stores.answered(process, whole[0]);
+        stores.answered(process, whole[0]);
         return whole[0];
     }
 
@@ -60,7 +64,7 @@ final class SimRequests {
     }
 
     void write(Command command, @Nullable RequestId id, WriteCallback callback) {
-        write(world.users.root(), command, id, callback);
+        write(root, command, id, callback);
     }
 
     void write(Requester requester, Command command, @Nullable RequestId id, WriteCallback callback) {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class SimSource implements SourceMember.Dialer {
     static final List<String> URLS = List.of("http://source-1", "http://source-2", "http://source-3");
     private static final long DELAY_NANOS_MAX = 40 * RunParameters.MILLIS;
-    private static final long TIMEOUT_NANOS = 5 * RepairWorld.SECOND;
+    private static final long TIMEOUT_NANOS = 5 * RunParameters.SECOND;
 
     enum MemberCondition {
         WELL,
@@ -64,11 +64,11 @@ final class SimSource implements SourceMember.Dialer {
     private final Map<String, Integer> epochs = new TreeMap<>();
     /// The member whose watch was last active. A former leader may open one late, and cancel it at once.
     private String watchedUrl = "";
-    private final RepairWorld world;
+    private final World world;
     private final SeededRandom random;
     private final LongConsumer sleep;
 
-    SimSource(RepairWorld world, LongConsumer sleep) {
+    SimSource(World world, LongConsumer sleep) {
         this.world = world;
         this.sleep = sleep;
         random = world.random.fork("source");

@@ -15,11 +15,11 @@ import java.util.function.Supplier;
 /// One client's view of an archive in memory. Each call takes time, and suffers from the target's current fault.
 ///
 /// @param sleep lets nanoseconds pass for the caller
-record SimTarget(RepairWorld world, NavigableMap<String, byte[]> files, Supplier<TargetFault> fault, LongConsumer sleep)
+record SimTarget(World world, NavigableMap<String, byte[]> files, Supplier<TargetFault> fault, LongConsumer sleep)
         implements
             ArchiveTarget {
     /// A request whose client has given up can still take effect for this long.
-    static final long LATE_NANOS_MAX = 3 * RepairWorld.SECOND;
+    static final long LATE_NANOS_MAX = 3 * RunParameters.SECOND;
     private static final int PAGE_FILES = 7;
 
     enum TargetFault {
@@ -43,7 +43,7 @@ record SimTarget(RepairWorld world, NavigableMap<String, byte[]> files, Supplier
     }
 
     private void request() throws IOException {
-        sleep.accept(world.random.between(1, strikes(TargetFault.STALLS, 20) ? 10 * RepairWorld.SECOND : 20 * RunParameters.MILLIS));
+        sleep.accept(world.random.between(1, strikes(TargetFault.STALLS, 20) ? 10 * RunParameters.SECOND : 20 * RunParameters.MILLIS));
         if (strikes(TargetFault.DOWN, 100) || strikes(TargetFault.FLAKY, 15)) {
             throw new IOException("the target answered 503");
         }

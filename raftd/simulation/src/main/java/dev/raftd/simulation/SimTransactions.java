@@ -8,6 +8,7 @@ import dev.raftd.server.store.kv.KeyRange;
 import dev.raftd.server.store.kv.Operation;
 import dev.raftd.server.store.kv.RangeQuery;
 import dev.raftd.server.store.kv.RequestId;
+import dev.raftd.server.store.kv.Requester;
 import dev.raftd.server.store.kv.StoreView;
 import dev.raftd.server.store.kv.Write;
 import dev.raftd.server.store.kv.WriteResult;
@@ -19,7 +20,7 @@ import java.util.List;
 /// is answered.
 ///
 /// It uses separate keys, so the other clients' histories are not affected. [#check] verifies the invariants.
-final class SimTransactions {
+final class SimTransactions implements ClientRules {
     /// All keys that its transactions change.
     static final KeyRange KEYS = KeyRange.prefix(Bytes.utf8("txn/"));
     private static final Bytes ACCOUNTS = Bytes.utf8("txn/account");
@@ -31,6 +32,7 @@ final class SimTransactions {
     private static final int OLD_REVISIONS = 40;
     private static final int RESPONSES_LOST_PERCENT = 20;
 
+    private final Rules rules;
     private final World world;
     private final SeededRandom random;
     private final SimRequests requests;
@@ -39,10 +41,11 @@ final class SimTransactions {
     private long increments;
     private boolean incrementing;
 
-    SimTransactions(World world) {
+    SimTransactions(World world, Rules rules, Requester root) {
         this.world = world;
+        this.rules = rules;
         random = world.random.fork("transactions");
-        requests = new SimRequests(world, random);
+        requests = new SimRequests(world, rules.stores, root, random);
     }
 
     void begin() {
@@ -67,7 +70,7 @@ final class SimTransactions {
     }
 
     private void compact(StoreView store) {
-        requests.write(world.rules.stores.compaction(Math.max(1, store.revision() - random.below(OLD_REVISIONS))), null, response -> {});
+        requests.write(rules.stores.compaction(Math.max(1, store.revision() - random.below(OLD_REVISIONS))), null, response -> {});
     }
 
     private static Bytes account(int number) {
@@ -160,7 +163,8 @@ final class SimTransactions {
 
     // invariants that every member's store satisfies at every index
 
-    void check(SimProcess process, StoreView store) {
+    @Override
+    public void check(SimProcess process, StoreView store) {
         List<KeyValue> accounts = store.range(ACCOUNTS, null, Integer.MAX_VALUE);
         int sum = accounts.stream().mapToInt(SimTransactions::number).sum();
         world.check(accounts.isEmpty() || sum == ACCOUNT_COUNT * INITIAL_BALANCE, Rule.TRANSACTION,

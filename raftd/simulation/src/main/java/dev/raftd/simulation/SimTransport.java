@@ -1,18 +1,13 @@
 package dev.raftd.simulation;
 
 import dev.raftd.api.Evidence;
-import dev.raftd.api.MembersResponse;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
-import dev.raftd.server.lifecycle.incarnation.SenderRules;
-import dev.raftd.server.network.transport.ClusterView;
 import dev.raftd.server.network.transport.MemoryPort;
 import dev.raftd.server.network.transport.PeerDirectory;
 import dev.raftd.server.network.transport.TransportConfig;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.host.Transport;
-import dev.raftd.server.replica.statecheck.HashRequest;
-import dev.raftd.server.replica.statecheck.HashResponse;
 import dev.raftd.server.replica.storage.SnapshotFiles;
 import dev.raftd.server.store.log.Identity;
 import java.util.ArrayDeque;
@@ -26,18 +21,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A process's transport: real frames, checks and handshakes over simulated connections.
-final class SimTransport implements Transport, ClusterView {
+final class SimTransport implements Transport {
     private final World world;
     private final SimProcess process;
     private final Replica replica;
     private final SnapshotFiles files;
+    private final PeerDirectory directory;
     private final MemoryPort port;
     private final TreeMap<Long, SimLink> links = new TreeMap<>();
     private final List<SimConnection> accepted = new ArrayList<>();
     private final Set<Long> snapshotReceivers = new HashSet<>();
     private @Nullable SimConnection feeding;
-    private final ArrayDeque<Runnable> waitingConnections = new ArrayDeque<>();
-    private boolean opening;
+    private final ArrayDeque<Runnable> blockingCalls = new ArrayDeque<>();
+    private boolean isBlocked;
+    private boolean isStarted;
     private boolean silent;
     private boolean receivedSnapshot;
 
@@ -46,10 +43,38 @@ final class SimTransport implements Transport, ClusterView {
         this.process = process;
         this.replica = replica;
         this.files = files;
-        TransportConfig config = new TransportConfig(process.id(), Identity.hex(SimProcess.CLUSTER), "sim");
-        port = new MemoryPort(config, process.knownPeers(), new SimInbox(), files, this,
-                new PeerDirectory(process.id(), replica::isRemoved),
-                _ -> SenderRules.Verdict.AT_STORED_URL);
+        directory = new PeerDirectory(process.id(), replica::isRemoved);
+        SimDaemon daemon = process.daemon();
+        port = new MemoryPort(new TransportConfig(process.id(), Identity.hex(process.identity().clusterId()), "sim"), process.knownPeers(),
+                new SimInbox(), files, daemon, directory, daemon::admit);
+    }
+
+    /// Begins to connect to the peers.
+    void start() {
+        isStarted = true;
+        connect();
+    }
+
+    /// Where a peer is answered; empty if it is unknown.
+    String urlOf(long peer) {
+        return directory.urlOf(peer);
+    }
+
+    Map<Long, String> detours() {
+        return directory.detours();
+    }
+
+    /// Sets where a member is answered.
+    void detour(long member, String url) {
+        if (directory.answerAt(member, url)) {
+            process.node().trace("answers " + member + " at " + url);
+            connect();
+        }
+    }
+
+    /// The members that this process dials at a URL.
+    List<Long> membersAt(String url) {
+        return links.keySet().stream().filter(peer -> port.isConfigured(peer) && urlOf(peer).equals(url)).toList();
     }
 
     // sending
@@ -61,9 +86,12 @@ final class SimTransport implements Transport, ClusterView {
     }
 
     private void connect() {
+        if (!isStarted) {
+            return;
+        }
         Set<Long> all = port.peerIds();
         links.entrySet().removeIf(e -> {
-            if (!all.contains(e.getKey())) {
+            if (!all.contains(e.getKey()) || !e.getValue().url().equals(urlOf(e.getKey()))) {
                 e.getValue().close();
                 return true;
             }
@@ -71,7 +99,7 @@ final class SimTransport implements Transport, ClusterView {
         });
         for (long id : all) {
             if (id != process.id() && !links.containsKey(id)) {
-                SimLink link = new SimLink(world, process, port, id);
+                SimLink link = new SimLink(world, process, port, id, urlOf(id));
                 links.put(id, link);
                 link.connect();
             }
@@ -80,7 +108,7 @@ final class SimTransport implements Transport, ClusterView {
 
     @Override
     public void send(Message m) {
-        world.rules.sending(process, m);
+        world.observer.sending(process, m);
         SimLink link = links.get(m.to());
         boolean snapshot = m.type() == MessageType.MSG_SNAP;
         if (link == null) {
@@ -112,9 +140,13 @@ final class SimTransport implements Transport, ClusterView {
 
     @Override
     public void probe(long peer, Runnable refused) {
-        SimNet.Path path = world.net.path(process.id(), peer);
+        String url = urlOf(peer);
+        if (url.isEmpty()) {
+            return;
+        }
+        SimNet.Path path = world.net.pathTo(process.node(), url);
         path.travel(() -> {
-            if (world.net.isRefused(process.id(), peer)) {
+            if (path.findsPortClosed()) {
                 world.coverage.hit("probe refused");
                 path.back().travel(() -> process.run(refused));
             }
@@ -126,14 +158,12 @@ final class SimTransport implements Transport, ClusterView {
         links.values().forEach(SimLink::received);
     }
 
-    /// Sends an exit notice to all peers.
-    void announceExit() {
-        for (long peer : links.keySet()) {
-            world.net.path(process.id(), peer).travel(() -> {
-                SimNode node = world.nodes.get(peer);
-                SimProcess to = node == null ? null : node.process();
-                if (to != null && to.isServing()) {
-                    to.run(() -> to.replica().exitAnnounced(process.id()));
+    void notifyPeers(Consumer<SimProcess> arrival) {
+        for (SimLink link : links.values()) {
+            world.net.pathTo(process.node(), link.url()).travel(() -> {
+                SimProcess to = world.memberAt(link.url());
+                if (to != null) {
+                    to.run(() -> arrival.accept(to));
                 }
             });
         }
@@ -168,11 +198,17 @@ final class SimTransport implements Transport, ClusterView {
         return links.get(peer);
     }
 
+    /// The link to whichever member is expected on a machine.
+    @Nullable
+    SimLink linkTo(SimNode machine) {
+        return links.values().stream().filter(link -> link.url().equals(machine.url())).findFirst().orElse(null);
+    }
+
     // receiving
 
     /// Handles incoming connections, one at a time, because the sender's incarnation must be stored before a connection is accepted.
     void open(MemoryPort.Hello hello, long snapshotBytes, Runnable disconnect, Consumer<MemoryPort.OpenedConnection> opened) {
-        waitingConnections.add(() -> {
+        serially(() -> {
             MemoryPort.OpenedConnection result = port.open(hello, snapshotBytes, disconnect);
             if (result.inbound() != null && !port.isConfigured(hello.from())) {
                 world.coverage.hit("unknown member admitted");
@@ -180,12 +216,17 @@ final class SimTransport implements Transport, ClusterView {
             }
             opened.accept(result);
         });
-        if (!opening) {
-            opening = true;
-            for (Runnable next = waitingConnections.poll(); next != null; next = waitingConnections.poll()) {
-                next.run();
+    }
+
+    /// Runs a call after the earlier ones, one of which may wait for a sync. In the daemon, locks keep such calls apart.
+    void serially(Runnable call) {
+        blockingCalls.add(call);
+        if (!isBlocked) {
+            isBlocked = true;
+            for (Runnable next = blockingCalls.poll(); next != null; next = blockingCalls.poll()) {
+                var _ = process.call(next);
             }
-            opening = false;
+            isBlocked = false;
         }
     }
 
@@ -215,7 +256,7 @@ final class SimTransport implements Transport, ClusterView {
             SimConnection from = feeding;
             world.check(from == null || !from.isCorrupted(), Rule.BYTES, "member %d accepted corrupted data as %s", process.id(), m);
             world.events.note(m.type().ordinal() * 31L + m.from() << 32 ^ m.term() << 16 ^ m.index());
-            world.rules.received(process, m);
+            world.observer.received(process, m);
             receivedSnapshot |= m.type() == MessageType.MSG_SNAP;
             boolean accepted = replica.received(m);
             process.wakeLoop();
@@ -241,48 +282,6 @@ final class SimTransport implements Transport, ClusterView {
         public void snapshotSent(long peer, boolean ok) {
             SimTransport.this.snapshotSent(peer, ok);
         }
-    }
-
-    // implementation of ClusterView
-
-    @Override
-    public MembersResponse members() {
-        return replica.membersNow();
-    }
-
-    @Override
-    public boolean isRemoved(long id) {
-        return replica.isRemoved(id);
-    }
-
-    @Override
-    public boolean isRemovedDurably(long id) {
-        return replica.isRemovedDurably(id);
-    }
-
-    @Override
-    public void removed(long reporter) {
-        process.run(() -> replica.removalConfirmedBy(reporter));
-    }
-
-    @Override
-    public void dataMissing(long reporter) {
-        process.run(() -> process.onDataLossReported(reporter));
-    }
-
-    @Override
-    public void dataRolledBack(long reporter) {
-        dataMissing(reporter);
-    }
-
-    @Override
-    public @Nullable HashResponse hashes(HashRequest request) {
-        return replica.answer(request);
-    }
-
-    @Override
-    public void failed(Throwable cause) {
-        process.failed(cause);
     }
 
     // shutdown

@@ -31,11 +31,11 @@ final class SimUsers {
     private final SimRequests requests;
     private final boolean isActive;
 
-    SimUsers(World world) {
+    SimUsers(World world, Rules rules) {
         this.world = world;
         random = world.random.fork("users");
-        requests = new SimRequests(world, random);
         isActive = random.percent(RUNS_PERCENT);
+        requests = new SimRequests(world, rules.stores, root(), random);
     }
 
     /// The requester of the other clients.

@@ -7,6 +7,7 @@ import dev.raftd.server.store.kv.Compare;
 import dev.raftd.server.store.kv.KeyRange;
 import dev.raftd.server.store.kv.Operation;
 import dev.raftd.server.store.kv.RangeQuery;
+import dev.raftd.server.store.kv.Requester;
 import dev.raftd.server.store.kv.StoreView;
 import dev.raftd.server.store.kv.Write;
 import dev.raftd.server.store.mvcc.KeyVersion;
@@ -25,12 +26,11 @@ final class SimValues {
     /// Each attempt takes a segment of the log.
     private static final int LARGE_PUTS_MAX = 15;
 
+    private final Rules rules;
     private final World world;
     private final SeededRandom random;
     private final SimRequests requests;
     private final boolean hasDefaults;
-    /// Whether the members have the default retention, and not one that keeps all versions.
-    final boolean givesWay;
     /// Low enough to be announced, but never reached; 0 for none.
     final long indexBytesMax;
     /// The size of that key; 0 for none.
@@ -38,13 +38,13 @@ final class SimValues {
     private int largePuts;
     private int values;
 
-    SimValues(World world) {
+    SimValues(World world, Rules rules, Requester root) {
         this.world = world;
+        this.rules = rules;
         random = world.random.fork("values");
-        requests = new SimRequests(world, random);
+        requests = new SimRequests(world, rules.stores, root, random);
         hasDefaults = random.percent(15);
         indexBytesMax = random.percent(25) ? random.scaled(128 << 10, 512 << 10) : 0;
-        givesWay = world.random.fork("retention").percent(50);
         largeKeyBytes = world.random.fork("large key").percent(30) ? (int) (indexBytesMax * LARGE_KEY_PERCENT / 100) : 0;
     }
 
@@ -53,7 +53,7 @@ final class SimValues {
         int inlineBytesMax = process.pick(List.of(0, 0, 2, 8, KeyVersion.INLINE_BYTES_MAX));
         long cacheBytes = process.percent(60) ? 0 : process.scaled(512, 16 << 10);
         long indexLogBytes = process.percent(20) ? 0 : process.scaled(1 << 10, 32 << 10);
-        return new ReplicaConfig.StoreLimits(0, 0, givesWay, 0, ReplicaConfig.FullStore.REFUSE, hasDefaults
+        return new ReplicaConfig.StoreLimits(0, 0, world.parameters.workload().hasDefaultRetention(), 0, ReplicaConfig.FullStore.REFUSE, hasDefaults
                 ? ReplicaConfig.ValueSettings.of(indexBytesMax, cacheBytes)
                 : new ReplicaConfig.ValueSettings(indexBytesMax, cacheBytes, inlineBytesMax, indexLogBytes));
     }
@@ -66,7 +66,7 @@ final class SimValues {
         if (world.haveFaultsEnded()) {
             return;
         }
-        if (world.rules.stores.state().usage().liveBytes() < largeKeyBytes && largePuts++ < LARGE_PUTS_MAX) {
+        if (rules.stores.state().usage().liveBytes() < largeKeyBytes && largePuts++ < LARGE_PUTS_MAX) {
             // the compare prevents a second version, which would fill the store
             Compare isMissing = new Compare(KeyRange.prefix(Bytes.utf8("z")), Compare.Relation.EQUAL, new Compare.VersionOperand(0));
             write(List.of(isMissing), put(Bytes.utf8("z".repeat(largeKeyBytes))));
@@ -117,11 +117,11 @@ final class SimValues {
         StoreView view = process.openView();
         if (random.percent(30)) {
             // a snapshot moves only the values that are not compacted, so the view has to read the others from their old files
-            requests.write(world.rules.stores.compaction(view.revision()), null, _ -> {});
+            requests.write(rules.stores.compaction(view.revision()), null, _ -> {});
         }
         world.events.after(random.between(1, VIEW_ELECTIONS_MAX * world.parameters.electionNanos()), () -> {
             boolean hasDeletedFiles = process.node().disk().deletedOpenFiles() > 0;
-            if (process.readValues(() -> world.rules.stores.compareHistory(process, view)) && hasDeletedFiles) {
+            if (process.readValues(() -> rules.stores.compareHistory(process, view)) && hasDeletedFiles) {
                 world.coverage.hit("view read after its files were deleted");
             }
             process.close(view);

@@ -20,6 +20,7 @@ final class SimWatcher {
     /// Some connections start up to this many revisions before the last one received.
     private static final int REPEATED_REVISIONS = 30;
 
+    private final Workload workload;
     private final World world;
     private final SeededRandom random;
     private final KeyRange keys;
@@ -27,8 +28,9 @@ final class SimWatcher {
     private long nextRevision;
     private @Nullable Connection connection;
 
-    SimWatcher(World world, int number) {
-        this.world = world;
+    SimWatcher(Workload workload, int number) {
+        this.workload = workload;
+        world = workload.world;
         random = world.random.fork("watcher", number);
         keys = random.pick(RANGES);
     }
@@ -80,7 +82,7 @@ final class SimWatcher {
         }
         List<StoreModel.ModelVersion> missing = nextRevision == 0
                 ? List.of()
-                : world.rules.stores.expected().changes(nextRevision, Long.MAX_VALUE, keys);
+                : workload.rules.stores.expected().changes(nextRevision, Long.MAX_VALUE, keys);
         return missing.isEmpty() ? "" : "a watch on " + keys + " is missing " + missing.getFirst();
     }
 
@@ -136,7 +138,7 @@ final class SimWatcher {
                 return;
             }
             world.coverage.hit("watch reports changes");
-            List<StoreModel.ModelVersion> expectedChanges = world.rules.stores.expected().changes(expectedRevision, revision, keys);
+            List<StoreModel.ModelVersion> expectedChanges = workload.rules.stores.expected().changes(expectedRevision, revision, keys);
             boolean same = expectedChanges.size() == events.size();
             for (int i = 0; same && i < expectedChanges.size(); i++) {
                 same = expectedChanges.get(i).equals(version(events.get(i).version())) && isKnown(events.get(i).previous());
@@ -149,7 +151,7 @@ final class SimWatcher {
         }
 
         private boolean isKnown(@Nullable KeyVersion previous) {
-            return previous == null || world.rules.stores.expected().changes(previous.modRevision(), previous.modRevision(), keys)
+            return previous == null || workload.rules.stores.expected().changes(previous.modRevision(), previous.modRevision(), keys)
                     .contains(version(previous));
         }
 
@@ -175,7 +177,7 @@ final class SimWatcher {
                 return;
             }
             world.coverage.hit("watch reports progress");
-            List<StoreModel.ModelVersion> expectedChanges = world.rules.stores.expected().changes(expectedRevision, revision, keys);
+            List<StoreModel.ModelVersion> expectedChanges = workload.rules.stores.expected().changes(expectedRevision, revision, keys);
             if (!expectedChanges.isEmpty()) {
                 world.violated(Rule.WATCH,
                         "member " + process.id() + " reports progress to revision " + revision + " before " + expectedChanges);

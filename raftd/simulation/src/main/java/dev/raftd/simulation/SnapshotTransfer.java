@@ -19,6 +19,7 @@ final class SnapshotTransfer {
     private final MemoryPort port;
     private final SnapshotFiles files;
     private final Message message;
+    private final String url;
     private final SimNet.Path path;
     private Transport.Snapshots.@Nullable SnapshotBytes source;
     private MemoryPort.@Nullable Inbound inbound;
@@ -33,7 +34,8 @@ final class SnapshotTransfer {
         this.port = port;
         this.files = files;
         this.message = message;
-        path = world.net.path(from.id(), message.to());
+        url = from.transport().urlOf(message.to());
+        path = world.net.pathTo(from.node(), url);
     }
 
     void begin() {
@@ -45,7 +47,7 @@ final class SnapshotTransfer {
         try {
             source = files.openToSend(Objects.requireNonNull(message.snapshot()).metadata());
         } catch (IOException e) {
-            world.trace.line(from.id(), "cannot read a snapshot: " + e.getMessage());
+            from.node().trace("cannot read a snapshot: " + e.getMessage());
         }
         if (source == null) {
             end(false);
@@ -56,9 +58,8 @@ final class SnapshotTransfer {
     }
 
     private void arrive(MemoryPort.Hello hello) {
-        SimNode node = world.nodes.get(message.to());
-        SimProcess receiver = node == null ? null : node.process();
-        if (receiver == null || !receiver.isServing()) {
+        SimProcess receiver = path.receiverAt(url);
+        if (receiver == null) {
             end(false);
             return;
         }
@@ -132,8 +133,8 @@ final class SnapshotTransfer {
             return;
         }
         finished = true;
-        if (inbound != null && to != null && to.isAlive()) {
-            inbound.abort();
+        if (inbound != null && to != null) {
+            var _ = to.call(inbound::abort);
         }
         close();
         from.run(() -> from.transport().snapshotSent(message.to(), ok));
@@ -144,7 +145,7 @@ final class SnapshotTransfer {
             try {
                 source.close();
             } catch (IOException e) {
-                world.trace.line(from.id(), "cannot close a snapshot: " + e.getMessage());
+                from.node().trace("cannot close a snapshot: " + e.getMessage());
             }
         }
     }

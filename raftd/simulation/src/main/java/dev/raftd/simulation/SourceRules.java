@@ -74,12 +74,12 @@ final class SourceRules {
             Lease lease = view.lease(id);
             return lease == null
                     ? new SourceLease(0, -1)
-                    : new SourceLease(lease.ttlSeconds(), (deadline(lease) - nanos.getAsLong()) / RepairWorld.SECOND);
+                    : new SourceLease(lease.ttlSeconds(), (deadline(lease) - nanos.getAsLong()) / RunParameters.SECOND);
         }
     }
 
     private long deadline(Lease lease) {
-        return deadlineNanos.computeIfAbsent(lease.id(), _ -> nanos.getAsLong() + lease.ttlSeconds() * RepairWorld.SECOND);
+        return deadlineNanos.computeIfAbsent(lease.id(), _ -> nanos.getAsLong() + lease.ttlSeconds() * RunParameters.SECOND);
     }
 
     /// Returns the time to live; 0 if the lease is overdue or does not exist. A fence does not prevent it.
@@ -89,7 +89,7 @@ final class SourceRules {
             if (lease == null || deadline(lease) < nanos.getAsLong()) {
                 return 0;
             }
-            deadlineNanos.put(id, nanos.getAsLong() + lease.ttlSeconds() * RepairWorld.SECOND);
+            deadlineNanos.put(id, nanos.getAsLong() + lease.ttlSeconds() * RunParameters.SECOND);
             return lease.ttlSeconds();
         }
     }

@@ -37,6 +37,9 @@ final class StoreRules {
     private static final int COMPARISON_INTERVAL = 16;
 
     private final World world;
+    private final ObservedLog committed;
+    private final ClientRecords records;
+    private final List<ClientRules> clients;
     private final KvStore model = new KvStore();
     private final StateMachine machine = new StateMachine(model, ConfState.EMPTY, null);
     private final ExpectedStore expected;
@@ -53,7 +56,10 @@ final class StoreRules {
     private final Set<Long> requestedCompactions = new HashSet<>();
     private long acknowledged;
 
-    StoreRules(World world) {
+    StoreRules(World world, ObservedLog committed, ClientRecords records, List<ClientRules> clients) {
+        this.committed = committed;
+        this.records = records;
+        this.clients = clients;
         this.world = world;
         expected = new ExpectedStore(world);
         state = publish();
@@ -64,7 +70,7 @@ final class StoreRules {
         if (e.index() != model.appliedIndex() + 1) {
             return;
         }
-        world.records.committed(e);
+        records.committed(e);
         ApplyResult result = machine.apply(e);
         if (e.type() == EntryType.NORMAL) {
             applied(e, result);
@@ -86,7 +92,7 @@ final class StoreRules {
     private void checkRetention(Entry e, long before, long compacted) {
         if (compacted != before && !requestedCompactions.contains(compacted)) {
             world.coverage.hit("history compacted early");
-            world.check(world.values.givesWay, Rule.RETENTION, "entry %d compacts at revision %d, which no client has asked for", e.index(),
+            world.check(world.parameters.workload().hasDefaultRetention(), Rule.RETENTION, "entry %d compacts at revision %d, which no client has asked for", e.index(),
                     compacted);
         }
     }
@@ -133,7 +139,7 @@ final class StoreRules {
     }
 
     private void applied(Entry e, Command command) {
-        world.leases.committed(e, command);
+        clients.forEach(client -> client.committed(e, command));
         KeyWrite write = KeyWrite.of(command);
         if (write != null && write.value() != null) {
             applied.add(write.value());
@@ -181,8 +187,7 @@ final class StoreRules {
             } else {
                 compare(process, store, jumped || index % COMPARISON_INTERVAL == 0);
             }
-            world.transactions.check(process, store);
-            world.leases.check(process, store);
+            clients.forEach(client -> client.check(process, store));
         }
         checkConfiguration(process, index);
     }
@@ -264,7 +269,7 @@ final class StoreRules {
     ///
     /// @param before the acknowledged index when the request was sent
     void written(SimProcess process, WriteResponse response, long before) {
-        long term = world.rules.logs.committed().term(response.index());
+        long term = committed.term(response.index());
         world.check(term == response.term(), Rule.ACKNOWLEDGED, "member %d acknowledges a write at %d/%d, which is not committed",
                 process.id(), response.term(), response.index());
         world.check(response.index() > before, Rule.ACKNOWLEDGED,

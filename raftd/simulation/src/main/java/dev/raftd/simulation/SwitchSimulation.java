@@ -1,9 +1,9 @@
 package dev.raftd.simulation;
 
+import static dev.raftd.simulation.BrokenInvariant.check;
 import static dev.raftd.simulation.CopyScene.propose;
 import static dev.raftd.simulation.CopyScene.status;
-import static dev.raftd.simulation.RepairWorld.SECOND;
-import static dev.raftd.simulation.RepairWorld.check;
+import static dev.raftd.simulation.RunParameters.SECOND;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.FollowStatus;
@@ -99,7 +99,7 @@ public final class SwitchSimulation {
     }
 
     private boolean isIn(String state) {
-        return scene.all(member -> member.driver().hasSource() && status(member).state().equals(state));
+        return scene.all(member -> FullDaemon.driver(member).hasSource() && status(member).state().equals(state));
     }
 
     // the switch
@@ -162,7 +162,7 @@ public final class SwitchSimulation {
     }
 
     private void runUntil(BooleanSupplier condition) {
-        scene.world.events.run(scene.world.events.nowNanos() + 10 * SECOND, () -> !condition.getAsBoolean());
+        scene.world.pass(10 * SECOND, () -> !condition.getAsBoolean());
     }
 
     /// Ends all faults, and waits for the calls that arrive late.
@@ -197,9 +197,9 @@ public final class SwitchSimulation {
         return newest != null && !newest.isReadOnly();
     }
 
-    private void observe(RepairMember member) {
-        FollowState follow = member.turns.store().follow();
-        try (StoreView view = member.replica.store()) {
+    private void observe(SimProcess member) {
+        FollowState follow = member.turns().store().follow();
+        try (StoreView view = member.replica().store()) {
             if (follow != null && view.appliedIndex() > newestIndex) {
                 boolean hadSwitched = hasSwitched();
                 newest = follow;
@@ -258,8 +258,8 @@ public final class SwitchSimulation {
         scene.healNetwork();
         scene.healCopy();
         awaitExpiries();
-        for (RepairMember member : scene.world.running()) {
-            try (StoreView view = member.replica.store()) {
+        for (SimProcess member : scene.cluster.running()) {
+            try (StoreView view = member.replica().store()) {
                 clients.checkWrites(view);
                 check(view.get(STRAY) == null, "FENCED_AGAIN", "a write after the switch was copied");
             }
@@ -285,7 +285,7 @@ public final class SwitchSimulation {
 
     private void awaitExpiries() {
         clients.usesCopy = false;
-        scene.await("SWITCHES", () -> scene.all(member -> member.turns.store().leaseCount() == 0)
-                && scene.world.running().stream().map(member -> member.turns.store().revision()).distinct().count() == 1);
+        scene.await("SWITCHES", () -> scene.all(member -> member.turns().store().leaseCount() == 0)
+                && scene.cluster.running().stream().map(member -> member.turns().store().revision()).distinct().count() == 1);
     }
 }

@@ -1,16 +1,16 @@
 package dev.raftd.simulation;
 
-import dev.raftd.server.replica.host.ReplicaConfig;
-import dev.raftd.server.store.kv.FormatLevel;
 import dev.raftd.simulation.SimulationResult.Violation;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The state shared by the parts of a simulation.
+/// The machines, the network and the clock of a run.
 final class World {
     final long seed;
     final SimOptions options;
@@ -18,48 +18,85 @@ final class World {
     final RunParameters parameters;
     final EventQueue events = new EventQueue();
     final Coverage coverage = new Coverage();
+    final SimFibers fibers = new SimFibers();
     final EventTrace trace;
     final SimNet net;
-    final Rules rules;
-    final ClientRecords records;
-    final SimTransactions transactions;
-    final SimLeases leases;
-    final ReplicaConfig.Features features;
-    final SimUsers users;
-    final SimValues values;
-    /// All nodes by id, including those of removed members.
+    /// All machines by number, including those of removed members.
     final TreeMap<Long, SimNode> nodes = new TreeMap<>();
+    Observer observer = Observer.NONE;
     private boolean faultsEnded;
+    /// Counts how often the faults have ended.
+    private int faultPhase;
+    private long skippedSeconds;
     private @Nullable Violation violation;
 
     World(long seed, SimOptions options) {
+        this(seed, options, RunParameters.draw(new SeededRandom(seed), options));
+    }
+
+    World(long seed, SimOptions options, RunParameters parameters) {
+        SimulationLogging.disable();
         this.seed = seed;
         this.options = options;
+        this.parameters = parameters;
         random = new SeededRandom(seed);
-        parameters = RunParameters.draw(random, options);
         trace = new EventTrace(options.trace(), events);
         net = new SimNet(this);
-        rules = new Rules(this);
-        records = new ClientRecords(this);
-        transactions = new SimTransactions(this);
-        leases = new SimLeases(this);
-        features = new ReplicaConfig.Features(FormatLevel.NEWEST, random.fork("checkpoints").pick(List.of(0L, 100L, 100L, 300L, 5_000L)));
-        users = new SimUsers(this);
-        values = new SimValues(this);
+    }
+
+    /// Plays a scenario up to its end or its first violation.
+    SimulationResult run(Runnable play) {
+        try {
+            play.run();
+        } catch (RuntimeException | Error e) {
+            violated("", e);
+        } finally {
+            fibers.close();
+        }
+        return new SimulationResult(seed, violation, events.steps(), events.nowNanos(), events.hash(), coverage.counts());
+    }
+
+    /// Lets time pass for a scenario's script, while the condition holds. After a violation, it ends the script.
+    void pass(long nanos, BooleanSupplier keepRunning) {
+        events.run(events.nowNanos() + nanos, keepRunning);
+        if (violation != null) {
+            throw new BrokenInvariant(violation.invariant(), violation.detail());
+        }
+    }
+
+    void pass(long nanos) {
+        pass(nanos, () -> true);
+    }
+
+    Instant wallClock() {
+        return Instant.ofEpochMilli(skippedSeconds * 1_000 + events.nowNanos() / RunParameters.MILLIS);
+    }
+
+    /// Advances only the wall clock.
+    void skipSeconds(long seconds) {
+        skippedSeconds += seconds;
     }
 
     /// Records a violation. The first one ends the run.
     void violated(Rule rule, String detail) {
-        if (violation == null) {
-            violation = new Violation(rule.name(), detail, events.nowNanos(), trace.last(),
-                    trace.lastSteps(id -> "member " + id, this::describe));
-            events.stop();
+        violated(rule.name(), detail);
+    }
+
+    /// @param place precedes the detail
+    void violated(String place, Throwable cause) {
+        if (cause instanceof BrokenInvariant broken) {
+            violated(broken.invariant, place + broken.getMessage());
+        } else {
+            violated(Rule.NO_BUG, place + ErrorText.withStackTrace(cause));
         }
     }
 
-    private String describe(long id) {
-        SimProcess process = node(id).process();
-        return process != null && process.isServing() ? StateText.of(process.turns()) : Nemesis.role(node(id));
+    private void violated(String invariant, String detail) {
+        if (violation == null) {
+            violation = new Violation(invariant, detail, events.nowNanos(), trace.last(),
+                    trace.lastSteps(id -> node(id).name(), id -> node(id).describe()));
+            events.stop();
+        }
     }
 
     void check(boolean holds, Rule rule, String format, Object... arguments) {
@@ -68,15 +105,23 @@ final class World {
         }
     }
 
-    /// Prevents all further faults, including the remaining steps of faults in progress.
+    /// Prevents further faults, including the remaining steps of faults in progress.
     void endFaults() {
         faultsEnded = true;
+        faultPhase++;
     }
 
-    /// Schedules a later step of a fault. The step is dropped once all faults have ended, so that it cannot disturb the recovery phase.
+    /// Allows faults again, including the continuous ones of the network.
+    void resumeFaults() {
+        faultsEnded = false;
+        net.resumeNoise();
+    }
+
+    /// Schedules a later step of a fault. The step is dropped once the faults have ended, so that it cannot disturb the recovery.
     void faultAfter(long nanos, Runnable action) {
+        int phase = faultPhase;
         events.after(nanos, () -> {
-            if (!faultsEnded) {
+            if (!faultsEnded && phase == faultPhase) {
                 action.run();
             }
         });
@@ -99,11 +144,36 @@ final class World {
         return node;
     }
 
+    /// Null if no machine has the peer URL.
+    @Nullable
+    SimNode at(String url) {
+        for (SimNode node : nodes.values()) {
+            if (node.url().equals(url)) {
+                return node;
+            }
+        }
+        return null;
+    }
+
+    /// Null unless a member serves at the peer URL.
+    @Nullable
+    SimProcess memberAt(String url) {
+        SimNode node = at(url);
+        return node == null ? null : node.member();
+    }
+
+    /// Takes a machine away, with its address.
+    void remove(SimNode node) {
+        node.stop();
+        nodes.remove(node.id());
+        trace.forget(node.id());
+    }
+
     List<SimProcess> running() {
         List<SimProcess> running = new ArrayList<>();
         nodes.values().forEach(node -> {
-            SimProcess process = node.process();
-            if (process != null && process.isServing()) {
+            SimProcess process = node.member();
+            if (process != null) {
                 running.add(process);
             }
         });

@@ -15,8 +15,8 @@ class CatchUpCheckTest {
                     World world = IdleWorlds.starting(++seed, members);
                     IdleWorlds.runElections(world, 6);
                     SimProcess leader = world.leader();
-                    RecoveryPhase phase = new RecoveryPhase(world, new Nemesis(world), List.of(), List.of());
-                    new CatchUpCheck(world, leader, world.node(leader.id() % members + 1)).run(phase, absence, slowness, 40);
+                    RecoveryPhase phase = new RecoveryPhase(IdleWorlds.workload(world), new Nemesis(world), List.of(), List.of());
+                    new CatchUpCheck(IdleWorlds.workload(world), leader, world.node(leader.id() % members + 1)).run(phase, absence, slowness, 40);
                     assertThat(world.violation()).as("%s, slow %s, %d members", absence, slowness, members).isNull();
                 }
             }

@@ -10,8 +10,8 @@ final class CopySceneTest {
     @Test
     void aMemberAtItsLimitOfRepairsHasToRecoverOnlyAfterTheHour() {
         SimulationResult result = CopyScene.run(1, scene -> () -> {
-            for (int i = 0; i <= RepairWorld.POLICY.limit(); i++) {
-                scene.world.machines.getLast().replaceVolume(new SimDisk());
+            for (int i = 0; i <= Deployment.POLICY.limit(); i++) {
+                scene.cluster.machines.getLast().replaceVolume(new SimDisk());
                 scene.healCopy();
             }
         });
@@ -25,23 +25,27 @@ final class CopySceneTest {
             scene.healCopy();
             scene.separateLeadersAfter(1);
             scene.healNetwork();
-            scene.pass(RepairWorld.SECOND);
-            assertThat(scene.world.separated).isEmpty();
+            scene.pass(RunParameters.SECOND);
+            assertThat(isConnected(scene)).isTrue();
 
             scene.separateLeadersAfter(1);
-            scene.pass(RepairWorld.SECOND);
-            assertThat(scene.world.separated).hasSize(1);
+            scene.pass(RunParameters.SECOND);
+            assertThat(isConnected(scene)).isFalse();
         });
         assertThat(result.violation()).isNull();
+    }
+
+    private static boolean isConnected(CopyScene scene) {
+        return scene.cluster.machines.stream().allMatch(machine -> scene.world.net.isConnected(machine, scene.world.node(1)));
     }
 
     @Test
     void aRequestThatADeposedLeaderLosesIsRepeated() {
         SimulationResult result = CopyScene.run(1, scene -> () -> {
             scene.healCopy();
-            RepairMember leader = scene.leaders().findFirst().orElseThrow();
-            scene.world.separate(leader.machine);
-            scene.world.events.after(10 * RepairWorld.SECOND, scene::healNetwork);
+            SimProcess leader = scene.leaders().findFirst().orElseThrow();
+            scene.world.net.isolate(leader.node());
+            scene.world.events.after(10 * RunParameters.SECOND, scene::healNetwork);
             scene.request(leader, new FollowCommand.RequestVerification(), "CATCHES_UP",
                     () -> CopyScene.status(leader).verification() != null);
         });

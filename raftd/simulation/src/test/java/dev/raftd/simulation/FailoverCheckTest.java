@@ -14,7 +14,7 @@ class FailoverCheckTest {
     private final World world = settledWorlds(3).findFirst().orElseThrow();
     private final SimProcess leader = world.leader();
     private final List<SimProcess> followers = world.running().stream().filter(member -> member != leader).toList();
-    private final FailoverCheck check = new FailoverCheck(world, leader, world.running());
+    private final FailoverCheck check = new FailoverCheck(IdleWorlds.workload(world), leader, world.running());
 
     /// With a timeout of 15 ticks, the second follower's turn comes three ticks after that of the first.
     private static Stream<World> settledWorlds(int voters) {
@@ -24,13 +24,13 @@ class FailoverCheckTest {
 
     private static boolean settles(World world) {
         IdleWorlds.runElections(world, 4);
-        return new FailoverCheck(world, world.leader(), world.running()).isApplicable();
+        return new FailoverCheck(IdleWorlds.workload(world), world.leader(), world.running()).isApplicable();
     }
 
     @Test
     void aSilentLeaderIsReplacedInTimeWheneverTheMembersTick() {
         assertThat(settledWorlds(3).limit(25)).allSatisfy(each -> {
-            new FailoverCheck(each, each.leader(), each.running()).requireNewLeader(FailoverCheck.LeaderFault.SILENCE);
+            new FailoverCheck(IdleWorlds.workload(each), each.leader(), each.running()).requireNewLeader(FailoverCheck.LeaderFault.SILENCE);
             assertThat(each.violation()).isNull();
         });
     }
@@ -68,7 +68,7 @@ class FailoverCheckTest {
             each.net.cut(silent.id(), second.id(), each.parameters.electionNanos());
             each.events.run(each.events.nowNanos() + 3 * each.parameters.tickMillis() * RunParameters.MILLIS, () -> true);
             atSilence.accept(each);
-            new FailoverCheck(each, silent, each.running()).requireNewLeader(FailoverCheck.LeaderFault.SILENCE);
+            new FailoverCheck(IdleWorlds.workload(each), silent, each.running()).requireNewLeader(FailoverCheck.LeaderFault.SILENCE);
             return each.coverage.counts().containsKey("failover after a split vote");
         }).findFirst().orElseThrow(() -> new AssertionError("no vote has split"));
     }
@@ -81,7 +81,7 @@ class FailoverCheckTest {
         others.subList(0, 3).forEach(member -> five.net.cut(silent.id(), member.id(), five.parameters.electionNanos()));
         five.events.run(five.events.nowNanos() + 2 * five.parameters.tickMillis() * RunParameters.MILLIS, () -> true);
         others.get(1).node().pause(five.parameters.electionNanos() * 3 / 2);
-        new FailoverCheck(five, silent, five.running()).requireNewLeader(FailoverCheck.LeaderFault.SILENCE);
+        new FailoverCheck(IdleWorlds.workload(five), silent, five.running()).requireNewLeader(FailoverCheck.LeaderFault.SILENCE);
 
         assertThat(others.getLast().turns().refusals()).anyMatch(refusal -> refusal.candidate() == others.getFirst().id());
         assertThat(five.violation()).isNotNull();

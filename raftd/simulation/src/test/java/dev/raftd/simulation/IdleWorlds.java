@@ -3,11 +3,10 @@ package dev.raftd.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
-import dev.raftd.server.replica.host.Bootstrap;
 import dev.raftd.server.store.kv.KeyWrite;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 
 /// Simulated clusters without clients or planned faults, for scripted tests of the rules.
 final class IdleWorlds {
@@ -15,20 +14,16 @@ final class IdleWorlds {
 
     /// The members start within the first tick, each at its own moment.
     static World starting(long seed, int members) {
-        SimulationLogging.disable();
         World world = new World(seed, SimOptions.DEFAULT.withFocus(Set.of("RESET")));
         world.endFaults();
-        TreeMap<Long, String> founders = new TreeMap<>();
-        for (long id = 1; id <= members; id++) {
-            founders.put(id, SimProcess.url(id));
-        }
         SeededRandom random = world.random.fork("starts");
-        for (long id : founders.keySet()) {
-            SimNode node = new SimNode(world, id, Bootstrap.founding(founders));
-            world.nodes.put(id, node);
-            node.startAfter(random.between(1, world.parameters.tickMillis() * RunParameters.MILLIS));
-        }
+        BareDaemon.addFounders(new Workload(world), LongStream.rangeClosed(1, members))
+                .forEach(node -> node.startAfter(random.between(1, world.parameters.tickMillis() * RunParameters.MILLIS)));
         return world;
+    }
+
+    static Workload workload(World world) {
+        return ((BareDaemon.Options) world.node(1).program()).workload();
     }
 
     static void runElections(World world, int timeouts) {

@@ -1,7 +1,7 @@
 package dev.raftd.simulation;
 
 import static dev.raftd.simulation.CopyScene.status;
-import static dev.raftd.simulation.RepairWorld.SECOND;
+import static dev.raftd.simulation.RunParameters.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
@@ -57,8 +57,8 @@ final class LateLeaseAnswerTest {
     @ValueSource(booleans = {true, false})
     void aMemberThatMissedTheTakeoverDoesNotReportTheEnd(boolean renews) {
         Result<LeaseTime> answer = lateAnswer(renews, scene -> {
-            RepairMember deposed = leader(scene);
-            scene.world.separate(deposed.machine);
+            SimProcess deposed = leader(scene);
+            scene.world.net.isolate(deposed.node());
             scene.await("SWITCHES", () -> !status(deposed).leading() && scene.leaders().count() == 1);
             promote(scene);
             assertThat(status(deposed).state()).isEqualTo(FollowStatus.FORWARDING);
@@ -82,23 +82,23 @@ final class LateLeaseAnswerTest {
     }
 
     private static Result<LeaseTime> lateAnswer(boolean renews, Consumer<CopyScene> meanwhile) {
-        return lateAnswer((member, reply) -> member.replica.requests().lease(LEASE, renews, reply), meanwhile);
+        return lateAnswer((member, reply) -> member.replica().requests().lease(LEASE, renews, reply), meanwhile);
     }
 
-    private static <T> Result<T> lateAnswer(BiConsumer<RepairMember, Reply<T>> call, Consumer<CopyScene> meanwhile) {
+    private static <T> Result<T> lateAnswer(BiConsumer<SimProcess, Reply<T>> call, Consumer<CopyScene> meanwhile) {
         List<Result<T>> answers = new ArrayList<>();
         SimulationResult result = CopyScene.run(1, scene -> () -> {
             scene.healCopy();
-            RepairMember member = leader(scene);
+            SimProcess member = leader(scene);
             scene.request(member, new FollowCommand.SetForwarding(true), "SWITCHES", () -> isIn(member, FollowStatus.FORWARDING));
-            scene.request(member, new Command.GrantLease(LEASE, TTL_SECONDS), "SWITCHES", () -> member.turns.store().leaseCount() == 1);
+            scene.request(member, new Command.GrantLease(LEASE, TTL_SECONDS), "SWITCHES", () -> member.turns().store().leaseCount() == 1);
 
             // a call that begins during the stall is answered five seconds later
             SimSource.URLS.forEach(url -> scene.source.set(url, MemberCondition.STALLED));
             call.accept(member, answers::add);
-            member.machine.run(member::work);
+            member.wakeLoop();
             // its linearizable read comes first
-            scene.pass(3 * RepairWorld.DELAY_NANOS_MAX);
+            scene.pass(90 * RunParameters.MILLIS);
             scene.healSource();
 
             meanwhile.accept(scene);
@@ -111,28 +111,28 @@ final class LateLeaseAnswerTest {
     }
 
     private static void switchOver(CopyScene scene) {
-        RepairMember leader = leader(scene);
+        SimProcess leader = leader(scene);
         scene.request(leader, new FollowCommand.RequestSwitch(1L << 40, false, true, 3_000), "SWITCHES",
                 () -> isIn(leader, FollowStatus.SWITCHED));
     }
 
     private static void promote(CopyScene scene) {
-        RepairMember leader = leader(scene);
+        SimProcess leader = leader(scene);
         scene.request(leader, new FollowCommand.Promote(1_000), "SWITCHES", () -> isIn(leader, FollowStatus.PROMOTED));
     }
 
     private static void keepAlive(CopyScene scene) {
-        RepairMember leader = leader(scene);
-        leader.replica.requests().lease(LEASE, true, _ -> {});
-        leader.machine.run(leader::work);
+        SimProcess leader = leader(scene);
+        leader.replica().requests().lease(LEASE, true, _ -> {});
+        leader.wakeLoop();
         scene.world.events.after(SECOND, () -> keepAlive(scene));
     }
 
-    private static RepairMember leader(CopyScene scene) {
+    private static SimProcess leader(CopyScene scene) {
         return scene.leaders().findFirst().orElseThrow();
     }
 
-    private static boolean isIn(RepairMember member, String state) {
+    private static boolean isIn(SimProcess member, String state) {
         return status(member).state().equals(state);
     }
 }

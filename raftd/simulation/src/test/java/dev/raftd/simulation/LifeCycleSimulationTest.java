@@ -37,24 +37,24 @@ class LifeCycleSimulationTest {
 
     @Test
     void aMemberThatLosesItsVolumeBeforeItsAnnouncementIsRefused() {
-        SimulationLogging.disable();
-        RepairWorld world = new RepairWorld(1, List.of(3), 2 << 10);
-        world.machines.forEach(machine -> machine.repairsItself = false);
-        RepairScene scene = new RepairScene(world, world.random.fork("episodes"));
-        RepairMachine victim = world.machines.getLast();
+        Deployment cluster = new Deployment(1, List.of(3), 2 << 10);
+        World world = cluster.world;
+        cluster.machines.forEach(machine -> SimService.of(machine).repairsItself = false);
+        RepairScene scene = new RepairScene(cluster, world.random.fork("episodes"));
+        SimNode victim = cluster.machines.getLast();
         SimulationResult result = world.run(() -> {
-            world.machines.forEach(RepairMachine::start);
+            cluster.machines.forEach(SimNode::start);
             // the founders connect before they elect a leader
-            scene.await("its handshakes", () -> world.running().size() == 3
-                    && world.running().stream().allMatch(peer -> peer.machine == victim || peer.knows(victim.member())));
+            scene.await("its handshakes", () -> cluster.running().size() == 3
+                    && cluster.running().stream().allMatch(peer -> peer.node() == victim || peer.knows(victim.member())));
             victim.replaceVolume(new SimDisk());
-            world.allowStartUnlessAnnounced(victim.id);
+            cluster.rules.allowStartUnlessAnnounced(SimService.of(victim).id);
             victim.start();
-            scene.await("an exit", () -> victim.lastExit != null);
+            scene.await("an exit", () -> SimService.of(victim).lastExit != null);
         });
 
         assertThat(result.violation()).isNull();
         assertThat(result.coverage()).containsKey("unannounced id starts again");
-        assertThat(victim.lastExit.code()).isEqualTo("data_missing");
+        assertThat(SimService.of(victim).lastExit.code()).isEqualTo("data_missing");
     }
 }

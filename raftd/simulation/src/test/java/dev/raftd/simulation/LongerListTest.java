@@ -1,6 +1,6 @@
 package dev.raftd.simulation;
 
-import static dev.raftd.simulation.RepairWorld.SECOND;
+import static dev.raftd.simulation.RunParameters.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.simulation.disk.SimDisk;
@@ -9,77 +9,76 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/// A cluster of one gets a list of three, amid power cuts. [RepairWorld] fails a run in which a member starts in a second cluster.
+/// A cluster of one gets a list of three, amid power cuts. [Deployment] fails a run in which a member starts in a second cluster.
 final class LongerListTest {
     private static final int SEEDS = 15;
 
     @Test
     void foundersDoNotStartBesideTheRunningMember() {
-        simulate(false, world -> {
-            disturb(world, world.machines.subList(1, 3));
-            assertThat(world.running()).containsExactly(world.machines.getFirst().member());
+        simulate(false, cluster -> {
+            disturb(cluster, cluster.machines.subList(1, 3));
+            assertThat(cluster.running()).containsExactly(cluster.machines.getFirst().member());
         });
     }
 
     @Test
     void theMemberStartsAgainOnlyWithoutItsData() {
-        simulate(false, world -> {
-            RepairMachine first = world.machines.getFirst();
+        simulate(false, cluster -> {
+            SimNode first = cluster.machines.getFirst();
             first.stop();
-            world.founderCount = 3;
-            world.beginHistory(RepairWorld.foundedBy(3));
-            disturb(world, world.machines);
+            cluster.rules.founderCount = 3;
+            cluster.rules.beginHistory(Deployment.foundedBy(3));
+            disturb(cluster, cluster.machines);
             assertThat(first.member()).isNull();
             first.replaceVolume(new SimDisk());
-            await(world, world::isWhole);
+            await(cluster, cluster::isWhole);
         });
     }
 
     @Test
     void withSelfRepairTheClusterGrows() {
-        simulate(true, world -> {
-            disturb(world, world.machines);
-            world.skipAnHour();
-            await(world, world::isWhole);
+        simulate(true, cluster -> {
+            disturb(cluster, cluster.machines);
+            cluster.skipAnHour();
+            await(cluster, cluster::isWhole);
         });
     }
 
     @Test
     void aMemberThatHasJustAddedAnotherSurvivesAPowerCut() {
-        simulate(true, world -> {
-            RepairMachine first = world.machines.getFirst();
-            await(world, () -> first.member().replica.membersNow().members().size() > 1);
+        simulate(true, cluster -> {
+            SimNode first = cluster.machines.getFirst();
+            await(cluster, () -> first.member().replica().membersNow().members().size() > 1);
             first.stop();
-            first.repairsItself = false;
-            await(world, world::isWhole);
+            SimService.of(first).repairsItself = false;
+            await(cluster, cluster::isWhole);
         });
     }
 
-    private static void simulate(boolean selfRepair, Consumer<RepairWorld> play) {
-        SimulationLogging.disable();
+    private static void simulate(boolean selfRepair, Consumer<Deployment> play) {
         for (long seed = 1; seed <= SEEDS; seed++) {
-            RepairWorld world = new RepairWorld(seed, List.of(1), 16 << 10);
-            SimulationResult result = world.run(() -> {
-                await(world, world::isWhole);
-                var _ = List.of(world.addMachine(3), world.addMachine(3));
-                world.updateLists();
-                world.machines.forEach(machine -> machine.repairsItself = selfRepair);
-                play.accept(world);
+            Deployment cluster = new Deployment(seed, List.of(1), 16 << 10);
+            SimulationResult result = cluster.world.run(() -> {
+                await(cluster, cluster::isWhole);
+                var _ = List.of(cluster.addMachine(3), cluster.addMachine(3));
+                cluster.updateLists();
+                cluster.machines.forEach(machine -> SimService.of(machine).repairsItself = selfRepair);
+                play.accept(cluster);
             });
             assertThat(result.violation()).as("seed %d", seed).isNull();
         }
     }
 
-    private static void disturb(RepairWorld world, List<RepairMachine> machines) {
+    private static void disturb(Deployment cluster, List<SimNode> machines) {
         for (int i = 0; i < 8; i++) {
-            world.random.pick(machines).restart();
-            world.events.run(world.events.nowNanos() + world.random.between(1, SECOND), () -> true);
+            cluster.world.random.pick(machines).restart();
+            cluster.world.pass(cluster.world.random.between(1, SECOND));
         }
     }
 
-    private static void await(RepairWorld world, BooleanSupplier condition) {
-        world.machines.forEach(RepairMachine::start);
-        world.events.run(world.events.nowNanos() + 120 * SECOND, () -> !condition.getAsBoolean());
+    private static void await(Deployment cluster, BooleanSupplier condition) {
+        cluster.machines.forEach(SimNode::start);
+        cluster.world.pass(120 * SECOND, () -> !condition.getAsBoolean());
         assertThat(condition.getAsBoolean()).isTrue();
     }
 }

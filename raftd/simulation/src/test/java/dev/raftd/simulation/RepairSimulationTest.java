@@ -13,7 +13,7 @@ class RepairSimulationTest {
     void noSeedViolatesAnInvariantAndAllSituationsOccur() throws InterruptedException {
         SeedRun.Summary summary = new SeedRun(1, SEEDS, RepairSimulation::run, () -> true, _ -> {}).run(2);
         assertThat(summary.violations()).extracting(result -> "seed " + result.seed() + ": " + result.violation()).isEmpty();
-        assertThat(summary.coverage()).containsKeys("start: FOUND", "start: JOIN", "start: CONTINUE", "answer: WAIT", "snapshot sent",
+        assertThat(summary.coverage()).containsKeys("start: FOUND", "start: JOIN", "start: CONTINUE", "answer: WAIT", "snapshot received",
                 "start fails: corrupt", "start fails: data_rolled_back", "power cut during a write",
                 "silent learner ignored", "stranger refused");
     }

@@ -48,14 +48,14 @@ class RulesTest {
         leader.wakeLoop();
         world.events.run(10 * SECOND_NANOS, () -> true);
 
-        world.rules.stores.written(leader, answers.getFirst(), 0);
+        IdleWorlds.workload(world).rules.stores.written(leader, answers.getFirst(), 0);
         assertThat(world.violation()).isNull();
     }
 
     @Test
     void aPeriodicMomentOfLagIsNoLastingProblem() {
         World world = new World(1, SimOptions.DEFAULT);
-        RecoveryPhase phase = new RecoveryPhase(world, new Nemesis(world), List.of(), List.of());
+        RecoveryPhase phase = new RecoveryPhase(new Workload(world), new Nemesis(world), List.of(), List.of());
         long election = world.parameters.electionNanos();
         assertThat(phase.await(() -> world.events.nowNanos() % election < election / 10 ? "behind" : "")).isEmpty();
 
@@ -73,17 +73,17 @@ class RulesTest {
         long term = late.turns().status().term();
         late.node().pause(3 * world.parameters.electionNanos());
 
-        ObservedLog committed = world.rules.logs.committed();
+        ObservedLog committed = IdleWorlds.workload(world).rules.logs.committed();
         IdleWorlds.runUntil(world, () -> committed.term(committed.last()) > term);
-        assertThat(world.rules.logs.leader(term)).isZero();
+        assertThat(IdleWorlds.workload(world).rules.logs.leader(term)).isZero();
         world.net.cut(world.leader().id(), late.id(), 10 * world.parameters.electionNanos());
-        IdleWorlds.runUntil(world, () -> world.rules.logs.leader(term) == late.id());
+        IdleWorlds.runUntil(world, () -> IdleWorlds.workload(world).rules.logs.leader(term) == late.id());
     }
 
     @Test
     void aLongBacklogGetsMoreTimeOnlyWhileItShrinks() {
         World world = new World(1, SimOptions.DEFAULT);
-        RecoveryPhase phase = new RecoveryPhase(world, new Nemesis(world), List.of(), List.of());
+        RecoveryPhase phase = new RecoveryPhase(new Workload(world), new Nemesis(world), List.of(), List.of());
         long election = world.parameters.electionNanos();
         LongSupplier shrinking = () -> (200 * election - world.events.nowNanos()) / world.parameters.appendNanos();
         assertThat(phase.awaitWhileCatchingUp(shrinking, () -> shrinking.getAsLong() > 0 ? "behind" : "")).isEmpty();

@@ -17,7 +17,7 @@ class SimRetentionTest {
         World world = overwritten(true);
 
         assertThat(world.coverage.counts()).containsKey("history compacted early");
-        assertThat(world.rules.stores.state().revision()).isGreaterThan(PUTS);
+        assertThat(IdleWorlds.workload(world).rules.stores.state().revision()).isGreaterThan(PUTS);
     }
 
     @Test
@@ -30,9 +30,9 @@ class SimRetentionTest {
 
     private static World overwritten(boolean givesWay) {
         World world = LongStream.iterate(1, seed -> seed + 1).mapToObj(seed -> IdleWorlds.starting(seed, 3))
-                .filter(each -> each.values.givesWay == givesWay && each.values.indexBytesMax > 0).findFirst().orElseThrow();
+                .filter(each -> each.parameters.workload().hasDefaultRetention() == givesWay && IdleWorlds.workload(each).values.indexBytesMax > 0).findFirst().orElseThrow();
         IdleWorlds.runElections(world, 4);
-        String key = "k".repeat((int) world.values.indexBytesMax / 100);
+        String key = "k".repeat((int) IdleWorlds.workload(world).values.indexBytesMax / 100);
         for (int i = 0; i < PUTS; i++) {
             SimProcess leader = world.leader();
             leader.requests().write(RecoveryPhase.uncheckedPut(key, "" + i), null, _ -> {});

@@ -5,25 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.InvariantError;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
-import dev.raftd.server.replica.host.Bootstrap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class ViolationReportTest {
     @Test
     void theReportShowsTheNamedMembersAndEndsWithTheRuleAndTheSeed() {
-        SimulationLogging.disable();
         World world = new World(1, SimOptions.DEFAULT.withTrace(true));
-        TreeMap<Long, String> founders = new TreeMap<>(Map.of(1L, SimProcess.url(1), 2L, SimProcess.url(2), 12L, SimProcess.url(12)));
-        founders.keySet().forEach(id -> world.nodes.put(id, new SimNode(world, id, Bootstrap.founding(founders))));
-        world.nodes.values().forEach(node -> node.startAfter(1_000));
-        world.events.run(5 * RepairWorld.SECOND, () -> true);
+        Workload workload = new Workload(world);
+        BareDaemon.addFounders(workload, LongStream.of(1, 2, 12)).forEach(node -> node.startAfter(1_000));
+        world.events.run(5 * RunParameters.SECOND, () -> true);
         world.node(12).kill();
-        world.events.run(60 * RepairWorld.SECOND, () -> true);
+        world.events.run(60 * RunParameters.SECOND, () -> true);
         KeyValue padded = new KeyValue(Bytes.utf8("k"), Bytes.utf8("x".repeat(500)), 2, 3, 2, 0);
-        world.check(false, Rule.READ, "member 12 and leader 2 have %s in %s", List.of(padded), world.rules.stores.configuration());
+        world.check(false, Rule.READ, "member 12 and leader 2 have %s in %s", List.of(padded), workload.rules.stores.configuration());
 
         List<String> lines = ViolationReport.of(1, world.violation());
         assertThat(lines).hasSizeLessThan(40).allMatch(line -> line.length() <= 80 && !line.contains("["))
@@ -35,11 +32,11 @@ final class ViolationReportTest {
 
     @Test
     void aFailureOfTheWholeClusterShowsEveryMachine() {
-        SimulationLogging.disable();
-        RepairWorld world = new RepairWorld(7, List.of(3), 16 << 10);
+        Deployment cluster = new Deployment(7, List.of(3), 16 << 10);
+        World world = cluster.world;
         SimulationResult result = world.run(() -> {
-            world.machines.forEach(RepairMachine::start);
-            world.events.run(60 * RepairWorld.SECOND, () -> !world.isWhole());
+            cluster.machines.forEach(SimNode::start);
+            world.events.run(60 * RunParameters.SECOND, () -> !cluster.isWhole());
             throw new InvariantError("thrown by the test");
         });
         assertThat(ViolationReport.of(7, result.violation())).allMatch(line -> line.length() <= 80)
@@ -48,9 +45,10 @@ final class ViolationReportTest {
 
     @Test
     void aFailureInTheStepOfAMachineNamesThatMachine() {
-        RepairWorld world = new RepairWorld(7, List.of(3), 16 << 10);
-        world.machines.forEach(RepairMachine::stop);
-        SimulationResult result = world.run(() -> world.machines.get(1).run(() -> RepairWorld.check(false, "LIMIT", "too many")));
+        Deployment cluster = new Deployment(7, List.of(3), 16 << 10);
+        World world = cluster.world;
+        cluster.machines.forEach(SimNode::start);
+        SimulationResult result = world.run(() -> world.node(2).process().run(() -> BrokenInvariant.check(false, "LIMIT", "too many")));
         assertThat(ViolationReport.of(7, result.violation())).contains("  on m2: too many").endsWith("rule LIMIT, seed 7; involved: m2");
     }
 

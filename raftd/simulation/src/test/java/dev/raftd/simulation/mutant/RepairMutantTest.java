@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// Tests the simulations of starts, self-repair, the backup, a copy and its switch: they must find each deliberate bug, by the invariant
-/// that the bug breaks.
+/// that the bug breaks. `-Dmutants.only=REGEX` selects some by name.
 @Tag("full")
 @Tag("soak-mutants")
 class RepairMutantTest {
@@ -203,6 +203,7 @@ class RepairMutantTest {
 
     private static Stream<DynamicTest> tests(String file, LongFunction<String> runner, Map<String, Expected> expected) throws IOException {
         return Mutant.parse(Files.readAllLines(TOP.resolve("raftd/simulation/src/test/resources/sim/" + file))).stream()
+                .filter(mutant -> mutant.name().matches(System.getProperty("mutants.only", ".*")))
                 .map(mutant -> DynamicTest.dynamicTest(mutant.name(), () -> find(mutant, runner, expected.get(mutant.name()))));
     }
 
