@@ -1,5 +1,6 @@
 package dev.raftd.simulation;
 
+import dev.raftd.simulation.world.SimulationResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

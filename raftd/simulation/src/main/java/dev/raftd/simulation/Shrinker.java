@@ -1,6 +1,12 @@
 package dev.raftd.simulation;
 
-import dev.raftd.simulation.SimulationResult.Violation;
+import dev.raftd.simulation.scenarios.Simulation;
+import dev.raftd.simulation.world.FaultKind;
+import dev.raftd.simulation.world.PlannedFault;
+import dev.raftd.simulation.world.RunParameters;
+import dev.raftd.simulation.world.SeededRandom;
+import dev.raftd.simulation.world.SimOptions;
+import dev.raftd.simulation.world.SimulationResult.Violation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,9 @@
 package dev.raftd.simulation;
 
-import dev.raftd.simulation.SimulationResult.LastSteps;
-import dev.raftd.simulation.SimulationResult.TracedStep;
-import dev.raftd.simulation.SimulationResult.Violation;
+import dev.raftd.simulation.world.SimulationResult;
+import dev.raftd.simulation.world.SimulationResult.LastSteps;
+import dev.raftd.simulation.world.SimulationResult.TracedStep;
+import dev.raftd.simulation.world.SimulationResult.Violation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -11,18 +11,18 @@
 ///     Rules: LogRules, DurabilityRules, StoreRules, ElectionRules, ClientRecords ──> Violation
 ///     end of the run: RecoveryPhase (heals a quorum, then all; FailoverCheck; MemberFault) ── FinalChecks (histories, reopened disks)
 ///
-/// 1. A run is fully determined by its seed and its [SimOptions], on every machine and in every JVM.
+/// 1. A run is fully determined by its seed and its `SimOptions`, on every machine and in every JVM.
 /// 2. A sync blocks its caller in virtual time; meanwhile all other events continue, including other threads of the same process
-///    ([EventQueue#sleep]).
+///    (`EventQueue.sleep`).
 /// 3. Faults are planned before the run, and each has its own random numbers. Omitting one does not change the others: see [Shrinker].
 /// 4. Messages that a process has sent can arrive after it has ended; unsynced data can be lost in a power failure.
 /// 5. A process may stop only because of its own injected faults; anything else is a violation. Any read of a value can stop it, so clients
-///    read through [SimProcess#readValues], and checks through [SimProcess#observe].
-/// 6. No part of a fault takes effect after the fault phase ([World#faultAfter]), so that the recovery phase is undisturbed.
+///    read through `SimProcess.readValues`, and checks through `SimProcess.observe`.
+/// 6. No part of a fault takes effect after the fault phase (`World.faultAfter`), so that the recovery phase is undisturbed.
 ///
-/// [RepairSimulation] is a separate, simpler scenario for `--self-repair`, in which machines outlive their volumes and member ids.
+/// `RepairSimulation` is a separate, simpler scenario for `--self-repair`, in which machines outlive their volumes and member ids.
 ///
-/// The simulation reads no real clock, draws random numbers only from [SeededRandom], and never iterates over a hash map. Only [SeedRun]
+/// The simulation reads no real clock, draws random numbers only from `SeededRandom`, and never iterates over a hash map. Only [SeedRun]
 /// starts threads.
 ///
 /// Threads: a simulation is confined to one thread. [SeedRun] runs many simulations in parallel.

@@ -3,6 +3,8 @@ package dev.raftd.simulation;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.InvariantError;
+import dev.raftd.simulation.scenarios.Simulation;
+import dev.raftd.simulation.world.SimOptions;
 import org.junit.jupiter.api.Test;
 
 class SeedRunTest {

@@ -2,6 +2,12 @@ package dev.raftd.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.simulation.world.FaultKind;
+import dev.raftd.simulation.world.PlannedFault;
+import dev.raftd.simulation.world.Rule;
+import dev.raftd.simulation.world.RunParameters;
+import dev.raftd.simulation.world.SeededRandom;
+import dev.raftd.simulation.world.SimOptions;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

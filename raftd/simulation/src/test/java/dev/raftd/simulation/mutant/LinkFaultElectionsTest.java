@@ -2,9 +2,9 @@ package dev.raftd.simulation.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.simulation.SimOptions;
-import dev.raftd.simulation.Simulation;
-import dev.raftd.simulation.SimulationResult;
+import dev.raftd.simulation.scenarios.Simulation;
+import dev.raftd.simulation.world.SimOptions;
+import dev.raftd.simulation.world.SimulationResult;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +21,7 @@ final class LinkFaultElectionsTest {
     private static final Mutant RANDOM_TIMEOUTS = new Mutant("random-timeouts", "Members wait for a random election timeout.", "", List.of(
             new Mutant.Edit("raftd/server/src/main/java/dev/raftd/server/replica/failover/LeaderFailover.java", "endedStreams.add(peer);", ""),
             new Mutant.Edit("raftd/server/src/main/java/dev/raftd/server/replica/failover/LeaderTimeout.java", "if (mayLead) {", "if (false) {"),
-            new Mutant.Edit("raftd/simulation/src/main/java/dev/raftd/simulation/RecoveryPhase.java", "if (check.isApplicable()) {",
+            new Mutant.Edit("raftd/simulation/src/main/java/dev/raftd/simulation/scenarios/RecoveryPhase.java", "if (check.isApplicable()) {",
                     "if (false) {")));
 
     /// Counts the elections that the faults of a seed cause. Its interface uses only JDK types, which all class loaders share.

@@ -2,12 +2,12 @@ package dev.raftd.simulation.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.simulation.BackupSimulation;
-import dev.raftd.simulation.FollowSimulation;
-import dev.raftd.simulation.LifeCycleSimulation;
-import dev.raftd.simulation.RepairSimulation;
-import dev.raftd.simulation.SimulationResult;
-import dev.raftd.simulation.SwitchSimulation;
+import dev.raftd.simulation.scenarios.BackupSimulation;
+import dev.raftd.simulation.scenarios.FollowSimulation;
+import dev.raftd.simulation.scenarios.LifeCycleSimulation;
+import dev.raftd.simulation.scenarios.RepairSimulation;
+import dev.raftd.simulation.scenarios.SwitchSimulation;
+import dev.raftd.simulation.world.SimulationResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.raftd.simulation.mutant;
 
-import dev.raftd.simulation.SimOptions;
-import dev.raftd.simulation.Simulation;
-import dev.raftd.simulation.SimulationResult;
-import dev.raftd.simulation.SimulationResult.Violation;
+import dev.raftd.simulation.scenarios.Simulation;
+import dev.raftd.simulation.world.SimOptions;
+import dev.raftd.simulation.world.SimulationResult;
+import dev.raftd.simulation.world.SimulationResult.Violation;
 import java.util.Set;
 import java.util.function.LongFunction;
 

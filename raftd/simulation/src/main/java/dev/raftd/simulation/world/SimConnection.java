@@ -1,0 +1,165 @@
+package dev.raftd.simulation.world;
+
+import dev.raftd.server.network.transport.MemoryPort;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/// An accepted connection that carries bytes from one process to another.
+///
+/// Data arrives in order, unless a fault reorders it. Delivery continues after the sender has ended, until the receiving process ends or
+/// the connection breaks.
+public final class SimConnection {
+    private static final int CATCH_UP_NANOS = 2_000_000;
+
+    private final World world;
+    private final SimNet.Path path;
+    private final SimProcess to;
+    private final MemoryPort.Hello hello;
+    private final MemoryPort.Inbound inbound;
+    private final Runnable onDelivered;
+    private final Runnable onBroken;
+    private final Deque<byte[]> inFlight = new ArrayDeque<>();
+    private int scheduledArrivals;
+    private boolean broken;
+    private boolean isFinishing;
+    private boolean corrupted;
+    private boolean feeding;
+
+    /// @param onDelivered notifies the sender that data arrived
+    /// @param onBroken    notifies the sender some time after the connection broke
+    SimConnection(World world, SimNet.Path path, SimProcess to, MemoryPort.Hello hello, MemoryPort.Inbound inbound, Runnable onDelivered,
+            Runnable onBroken) {
+        this.world = world;
+        this.path = path;
+        this.to = to;
+        this.hello = hello;
+        this.inbound = inbound;
+        this.onDelivered = onDelivered;
+        this.onBroken = onBroken;
+    }
+
+    public MemoryPort.Hello hello() {
+        return hello;
+    }
+
+    public SimProcess to() {
+        return to;
+    }
+
+    int inFlight() {
+        return inFlight.size();
+    }
+
+    public boolean isBroken() {
+        return broken;
+    }
+
+    void send(byte[] frame) {
+        if (broken) {
+            return;
+        }
+        inFlight.add(frame);
+        scheduledArrivals++;
+        path.travel(this::arrive);
+    }
+
+    private void arrive() {
+        if (to.isAlive() && to.node().isPaused()) {
+            // after a pause, the backlog is processed gradually, interleaved with new requests
+            world.events.at(to.node().pausedUntilNanos() + path.random.below(CATCH_UP_NANOS), this::arrive);
+            return;
+        }
+        scheduledArrivals--;
+        byte[] frame = next();
+        if (frame == null || broken) {
+            return;
+        }
+        if (!to.isAlive()) {
+            fail();
+            return;
+        }
+        deliver(frame);
+        if (scheduledArrivals < inFlight.size()) {
+            scheduledArrivals++;
+            path.travel(this::arrive);
+        }
+        onDelivered.run();
+        if (isFinishing) {
+            finish();
+        }
+    }
+
+    /// Ends the connection after the data in flight has arrived.
+    void finish() {
+        isFinishing = true;
+        if (inFlight.isEmpty()) {
+            fail();
+        }
+    }
+
+    private byte @Nullable [] next() {
+        boolean overtakes = inFlight.size() > 1 && path.isAffectedBy(FaultKind.REORDER);
+        return overtakes ? inFlight.pollLast() : inFlight.poll();
+    }
+
+    private void deliver(byte[] frame) {
+        if (path.isAffectedBy(FaultKind.LOSS)) {
+            return;
+        }
+        if (path.isAffectedBy(FaultKind.DUPLICATE)) {
+            inFlight.add(frame);
+        }
+        if (path.takePendingCorruption()) {
+            corrupted = true;
+            feed(corrupt(frame));
+        } else {
+            feed(frame);
+        }
+    }
+
+    private byte[] corrupt(byte[] frame) {
+        byte[] corrupt = frame.clone();
+        corrupt[path.random.below(corrupt.length)] ^= (byte) (1 << path.random.below(8));
+        world.coverage.hit("byte corrupted in transit");
+        return corrupt;
+    }
+
+    /// Whether the data that is arriving now may be corrupted.
+    boolean isCorrupted() {
+        return corrupted;
+    }
+
+    private void feed(byte[] bytes) {
+        feeding = true;
+        String error = to.transport().feed(this, inbound, bytes);
+        feeding = false;
+        if (error != null) {
+            to.node().trace("closes the connection from member " + inbound.peer() + ": " + error);
+            fail();
+        }
+    }
+
+    /// Breaks the connection in the middle of a frame, so that only the first part of the frame arrives.
+    void reset() {
+        byte[] frame = inFlight.poll();
+        if (frame != null && frame.length > 1 && to.isAlive() && !broken && !feeding && !to.node().isPaused()) {
+            byte[] part = new byte[1 + path.random.below(frame.length - 1)];
+            System.arraycopy(frame, 0, part, 0, part.length);
+            world.coverage.hit("frame cut in the middle");
+            feed(part);
+        }
+        fail();
+    }
+
+    /// Breaks the connection and notifies both ends.
+    void fail() {
+        if (!broken) {
+            broken = true;
+            inFlight.clear();
+            inbound.abort();
+            path.back().travel(onBroken);
+            path.travel(() -> to.run(inbound::ended));
+        }
+    }
+}
