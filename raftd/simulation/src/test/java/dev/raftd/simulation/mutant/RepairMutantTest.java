@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -204,10 +206,17 @@ class RepairMutantTest {
     private static Stream<DynamicTest> tests(String file, LongFunction<String> runner, Map<String, Expected> expected) throws IOException {
         return Mutant.parse(Files.readAllLines(TOP.resolve("raftd/simulation/src/test/resources/sim/" + file))).stream()
                 .filter(mutant -> mutant.name().matches(System.getProperty("mutants.only", ".*")))
-                .map(mutant -> DynamicTest.dynamicTest(mutant.name(), () -> find(mutant, runner, expected.get(mutant.name()))));
+                .map(mutant -> DynamicTest.dynamicTest(mutant.name(), () -> {
+                    // between virtual threads, a switch to a fiber needs no system call
+                    try (ExecutorService thread = Executors.newVirtualThreadPerTaskExecutor()) {
+                        assertThat(thread.submit(() -> find(mutant, runner, expected.get(mutant.name()))).get())
+                                .as("the seed that finds the bug, without it").isEmpty();
+                    }
+                }));
     }
 
-    private static void find(Mutant mutant, LongFunction<String> runner, Expected expected)
+    /// Returns what the seed that finds the bug violates without it.
+    private static String find(Mutant mutant, LongFunction<String> runner, Expected expected)
             throws IOException, ReflectiveOperationException {
         @SuppressWarnings("unchecked")
         LongFunction<String> simulation = (LongFunction<String>) new MutantClasses(
@@ -218,6 +227,6 @@ class RepairMutantTest {
         if (seed != expected.seed) {
             System.out.println(mutant.name() + " is found sooner with the seed " + seed);
         }
-        assertThat(runner.apply(seed)).as("seed %d without the bug", seed).isEmpty();
+        return runner.apply(seed);
     }
 }

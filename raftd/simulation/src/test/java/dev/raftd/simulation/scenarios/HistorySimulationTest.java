@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HistorySimulationTest {
-    private static final int SEEDS = Integer.getInteger("history.seeds", 30);
+    private static final int SEEDS = Integer.getInteger("history.seeds", 60);
 
     @Test
     @Tag("random")

@@ -1,19 +1,22 @@
 package dev.raftd.simulation.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.raftd.server.lifecycle.recover.SeenRevision;
+import dev.raftd.server.lifecycle.recover.SingleMemberCluster;
+import dev.raftd.server.store.log.AddressFiles;
 import dev.raftd.simulation.SeedRun;
 import dev.raftd.simulation.deployment.Deployment;
 import dev.raftd.simulation.deployment.SimService;
 import dev.raftd.simulation.disk.SimDisk;
+import dev.raftd.simulation.world.RunParameters;
 import dev.raftd.simulation.world.SimNode;
 import dev.raftd.simulation.world.SimulationResult;
 import dev.raftd.simulation.world.World;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class LifeCycleSimulationTest {
     private static final int SEEDS = Boolean.getBoolean("full") ? 64 : 24;
@@ -33,12 +36,31 @@ class LifeCycleSimulationTest {
         assertThat(LifeCycleSimulation.run(6)).isEqualTo(LifeCycleSimulation.run(6));
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {657, 833})
-    void aRepairedMemberThatHasMovedSurvivesACrashWhileItForcesANewCluster(long seed) {
-        SimulationResult result = LifeCycleSimulation.run(seed);
+    @Test
+    void aRepairedMemberThatHasMovedSurvivesACrashWhileItForcesANewCluster() {
+        Deployment cluster = new Deployment(1, List.of(3), 2 << 10);
+        cluster.checksPlaces = true;
+        RepairScene scene = new RepairScene(cluster, cluster.world.random.fork("episodes"));
+        SimNode survivor = cluster.machines.getFirst();
+        SimulationResult result = cluster.world.run(() -> {
+            scene.write();
+            scene.recover();
+            survivor.replaceVolume(new SimDisk());
+            scene.recover();
+            scene.pass(RunParameters.SECOND);
+            survivor.moveTo(Deployment.url(11));
+            new AddressFiles(survivor.disk()).confirmMove(List.of());
+            scene.recover();
+            scene.pass(10 * RunParameters.SECOND);
+
+            cluster.machines.forEach(SimNode::stop);
+            cluster.rules.beginHistory(7);
+            // the process ends after it has rewritten the directory, and the next one has the usual options
+            assertThatCode(() -> SingleMemberCluster.make(survivor.disk(), 7, "", () -> SeenRevision.NONE)).doesNotThrowAnyException();
+            survivor.start();
+            scene.await("its first member", () -> survivor.member() != null && survivor.member().isLeader());
+        });
         assertThat(result.violation()).isNull();
-        assertThat(result.coverage()).containsKey("cluster forced");
     }
 
     @Test

@@ -3,6 +3,10 @@ package dev.raftd.simulation.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.simulation.SeedRun;
+import dev.raftd.simulation.deployment.Deployment;
+import dev.raftd.simulation.world.SimNode;
+import dev.raftd.simulation.world.SimulationResult;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,10 +23,19 @@ class RepairSimulationTest {
                 "silent learner ignored", "stranger refused");
     }
 
-    /// Both members are restarting when the operator begins to add a third.
+    /// All members are restarting when the operator begins.
     @Test
     void anOperatorWaitsForAMemberToTakeTheRequest() {
-        assertThat(RepairSimulation.run(73_182_885_306L).violation()).isNull();
+        Deployment cluster = new Deployment(1, List.of(3), 16 << 10);
+        RepairScene scene = new RepairScene(cluster, cluster.world.random.fork("episodes"));
+        SimulationResult result = cluster.world.run(() -> {
+            scene.write();
+            scene.recover();
+            cluster.machines.forEach(SimNode::restart);
+            scene.enableUsers();
+        });
+        assertThat(result.violation()).isNull();
+        assertThat(cluster.running()).isNotEmpty().allMatch(member -> member.turns().store().auth().isEnabled());
     }
 
     @Test
