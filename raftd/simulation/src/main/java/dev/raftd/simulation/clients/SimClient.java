@@ -233,7 +233,9 @@ public final class SimClient {
         if (isFinal) {
             world.coverage.hit("write rejected by the store");
             reportNotApplied(op);
-            done(op, failure.code() == ErrorCode.COMPARE_FAILED ? workload.rules.records::compareFailed : workload.rules.records::notApplied);
+            done(op, failure.code() == ErrorCode.COMPARE_FAILED
+                    ? workload.rules.records::compareFailed
+                    : workload.rules.records::notApplied);
         } else {
             retry(op);
         }

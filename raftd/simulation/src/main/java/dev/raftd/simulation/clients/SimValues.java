@@ -57,9 +57,10 @@ public final class SimValues {
         int inlineBytesMax = process.pick(List.of(0, 0, 2, 8, KeyVersion.INLINE_BYTES_MAX));
         long cacheBytes = process.percent(60) ? 0 : process.scaled(512, 16 << 10);
         long indexLogBytes = process.percent(20) ? 0 : process.scaled(1 << 10, 32 << 10);
-        return new ReplicaConfig.StoreLimits(0, 0, world.parameters.workload().hasDefaultRetention(), 0, ReplicaConfig.FullStore.REFUSE, hasDefaults
-                ? ReplicaConfig.ValueSettings.of(indexBytesMax, cacheBytes)
-                : new ReplicaConfig.ValueSettings(indexBytesMax, cacheBytes, inlineBytesMax, indexLogBytes));
+        return new ReplicaConfig.StoreLimits(0, 0, world.parameters.workload().hasDefaultRetention(), 0, ReplicaConfig.FullStore.REFUSE,
+                hasDefaults
+                        ? ReplicaConfig.ValueSettings.of(indexBytesMax, cacheBytes)
+                        : new ReplicaConfig.ValueSettings(indexBytesMax, cacheBytes, inlineBytesMax, indexLogBytes));
     }
 
     void begin() {

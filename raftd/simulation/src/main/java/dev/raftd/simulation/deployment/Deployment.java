@@ -45,11 +45,9 @@ public final class Deployment {
     /// What a question finds at an address that no machine has.
     public Occupant.Presence unusedAddresses = Occupant.Presence.NO_MEMBER;
     /// Null if the members have no `--backup-to`.
-    public @Nullable
-    SimBackup backup;
+    public @Nullable SimBackup backup;
     /// Null if the members have no `--follow`.
-    public @Nullable
-    SimCopy copy;
+    public @Nullable SimCopy copy;
     /// The highest format level of the members that start from now on.
     public int levelMax = FormatLevel.NEWEST;
     private long clones;

@@ -44,12 +44,13 @@ public final class SimBackup {
     }
 
     MemberBackup start(SimProcess member, CrashRecovery.Recovered stored, CommitHistory commits) {
-        ArchivedReplica source = new ArchivedReplica(member.identity().clusterId(), member.replica(), stored, member.knownPeers(), answer -> {
-            member.wakeLoop();
-            while (!answer.isDone()) {
-                world.fibers.sleep(ANSWER_NANOS);
-            }
-        });
+        ArchivedReplica source = new ArchivedReplica(member.identity().clusterId(), member.replica(), stored, member.knownPeers(),
+                answer -> {
+                    member.wakeLoop();
+                    while (!answer.isDone()) {
+                        world.fibers.sleep(ANSWER_NANOS);
+                    }
+                });
         Archiver archiver = new Archiver(new ArchiveSettings(target, retention), source, commits,
                 new Archiver.Environment(world::wallClock, () -> world.events.nowNanos() / RunParameters.MILLIS, world.random::nextLong,
                         () -> cluster.machines.stream().map(machine -> machine.url() + site).toList()));

@@ -26,8 +26,7 @@ public final class SimService implements SimDaemon.Program {
     public boolean forcesNewCluster;
     public boolean hasCertificate;
     /// Null if a process has served clients since.
-    public @Nullable
-    ExitReason lastExit;
+    public @Nullable ExitReason lastExit;
     private final Deployment cluster;
     /// The key in the list. A clone has that of its original.
     private final long number;
@@ -41,6 +40,11 @@ public final class SimService implements SimDaemon.Program {
 
     public static SimService of(SimNode machine) {
         return (SimService) machine.program();
+    }
+
+    /// The code of the last exit; empty if a process has served clients since.
+    public String lastExitCode() {
+        return lastExit == null ? "" : lastExit.code();
     }
 
     SimService copy() {

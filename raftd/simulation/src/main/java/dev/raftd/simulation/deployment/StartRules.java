@@ -57,7 +57,7 @@ public final class StartRules implements Observer {
     private final Set<Long> unannouncedIds = new TreeSet<>();
     private final Map<Long, Admission> admissions = new TreeMap<>();
     private final Map<Long, Long> hashes = new TreeMap<>();
-    private final Map<SimProcess, Observed> processes = new IdentityHashMap<>();
+    private final IdentityHashMap<SimProcess, Observed> processes = new IdentityHashMap<>();
     private long clusterId;
 
     StartRules(World world, long clusterId) {

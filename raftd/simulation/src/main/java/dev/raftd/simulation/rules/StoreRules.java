@@ -96,7 +96,8 @@ public final class StoreRules {
     private void checkRetention(Entry e, long before, long compacted) {
         if (compacted != before && !requestedCompactions.contains(compacted)) {
             world.coverage.hit("history compacted early");
-            world.check(world.parameters.workload().hasDefaultRetention(), Rule.RETENTION, "entry %d compacts at revision %d, which no client has asked for", e.index(),
+            world.check(world.parameters.workload().hasDefaultRetention(), Rule.RETENTION,
+                    "entry %d compacts at revision %d, which no client has asked for", e.index(),
                     compacted);
         }
     }

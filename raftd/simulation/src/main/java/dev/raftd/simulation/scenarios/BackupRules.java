@@ -249,7 +249,8 @@ final class BackupRules {
     /// Does what `raftctl backup accept` does.
     void accept(SimProcess member) {
         try {
-            check(!new MissingPast(files, FullDaemon.backup(member).source()).accept().isEmpty(), "BACKUP_RESUMES", "there is nothing to accept");
+            check(!new MissingPast(files, FullDaemon.backup(member).source()).accept().isEmpty(), "BACKUP_RESUMES",
+                    "there is nothing to accept");
             TimelineTree tree = TimelineTree.find(files);
             for (ArchivedTimeline each : tree == null ? List.<ArchivedTimeline>of() : tree.timelines()) {
                 ArchiveCatalog.read(each.filesIn(files)).gaps().forEach(gap -> acceptedGaps.add(gap.firstIndex()));

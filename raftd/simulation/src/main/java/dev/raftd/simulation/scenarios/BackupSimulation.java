@@ -199,7 +199,8 @@ public final class BackupSimulation {
         endFaults();
         await("ONE_WRITER", () -> leaders().anyMatch(leader -> FullDaemon.backup(leader).archiver().status().timeline() != null));
         settle();
-        check(leaders().allMatch(leader -> FullDaemon.backup(leader).source().ancestry().losses().equals(production.ancestry.losses())), "ALARM",
+        check(leaders().allMatch(leader -> FullDaemon.backup(leader).source().ancestry().losses().equals(production.ancestry.losses())),
+                "ALARM",
                 "the writes of a second cluster count as a rollback");
     }
 
@@ -266,7 +267,8 @@ public final class BackupSimulation {
 
     private void acceptTarget() {
         endFaults();
-        await("RECOVERY", () -> cluster.isWhole() && leaders().anyMatch(leader -> FullDaemon.backup(leader).archiver().status().problem() != null));
+        await("RECOVERY",
+                () -> cluster.isWhole() && leaders().anyMatch(leader -> FullDaemon.backup(leader).archiver().status().problem() != null));
         rules.accept(leaders().findFirst().orElseThrow());
         isAccepted = true;
         recover();
@@ -364,7 +366,7 @@ public final class BackupSimulation {
         endFaults();
         await("NO_FOUNDING",
                 () -> cluster.machines.stream()
-                        .allMatch(machine -> SimService.of(machine).lastExit != null && SimService.of(machine).lastExit.code().equals("data_missing")));
+                        .allMatch(machine -> SimService.of(machine).lastExitCode().equals("data_missing")));
         cluster.machines.forEach(machine -> SimService.of(machine).repairsItself = true);
         world.coverage.hit("empty volume beside its archive");
     }
@@ -374,7 +376,8 @@ public final class BackupSimulation {
         backup.fault = SimTarget.TargetFault.NONE;
         cluster.levelMax = FormatLevel.NEWEST;
         SimTarget target = new SimTarget(world, backup.files, () -> backup.fault, this::pass);
-        List<Founder> founders = cluster.machines.stream().map(machine -> new Founder(SimService.of(machine).id, "", machine.url())).toList();
+        List<Founder> founders = cluster.machines.stream().map(machine -> new Founder(SimService.of(machine).id, "", machine.url()))
+                .toList();
         try {
             ArchiveReport report = ArchiveReader.open(target, BackupRules.SCRATCH, _ -> {}).list();
             RestoreTarget moment = report.faults().isEmpty()
@@ -492,7 +495,8 @@ public final class BackupSimulation {
     private void copyVolumes() {
         if (cluster.isWhole()) {
             SimProcess member = random.pick(cluster.running());
-            copies.add(new VolumeCopies(FullDaemon.backup(member).source().clusterId(), cluster.machines.stream().map(m -> m.disk().copy()).toList(),
+            copies.add(new VolumeCopies(FullDaemon.backup(member).source().clusterId(),
+                    cluster.machines.stream().map(m -> m.disk().copy()).toList(),
                     FullDaemon.backup(member).source().ancestry(), new TreeMap<>(backup.reachedMillis)));
         }
     }

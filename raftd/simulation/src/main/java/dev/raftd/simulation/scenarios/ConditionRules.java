@@ -34,7 +34,8 @@ record ConditionRules(Deployment cluster) {
         }
         List<Evidence> evidence = running.stream().map(member -> member.turns().evidence()).toList();
         HealthCheck health = HealthCheck.of(new ClusterEvidence(evidence, List.of()));
-        boolean serves = running.size() < cluster.machines.size() || running.stream().anyMatch(member -> !member.replica().refusesRequests());
+        boolean serves = running.size() < cluster.machines.size()
+                || running.stream().anyMatch(member -> !member.replica().refusesRequests());
         check(serves || health.severity() == HealthCheck.Severity.CRITICAL, "CRITICAL",
                 "no member serves, but why --check does not say so");
         for (SimProcess member : running) {

@@ -87,6 +87,7 @@ final class CopyScene {
             case 0, 1 -> machine.restart();
             case 2 -> cluster.machines.forEach(SimNode::restart);
             case 3 -> world.net.isolate(machine);
+            // a second fault beside the one above
             case 4 -> cluster.nemesis.strike(random);
             default -> machine.cutPowerAfter(random.scaled(1, 60));
         }

@@ -4,7 +4,6 @@ import static dev.raftd.simulation.world.BrokenInvariant.check;
 import static dev.raftd.simulation.world.RunParameters.SECOND;
 
 import dev.raftd.server.lifecycle.repair.KeptCopies;
-import dev.raftd.server.start.process.ExitReason;
 import dev.raftd.server.start.settings.DerivedIds;
 import dev.raftd.simulation.deployment.Deployment;
 import dev.raftd.simulation.deployment.SimHost;
@@ -16,7 +15,6 @@ import dev.raftd.simulation.world.World;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.Optional;
 
 /// The episodes of a [LifeCycleSimulation] in which members without self-repair could found an empty cluster in place of one with data.
 final class FoundingFaults {
@@ -41,7 +39,7 @@ final class FoundingFaults {
         cluster.machines.forEach(SimNode::start);
         scene.pass(3 * SECOND);
         for (SimNode machine : cluster.machines) {
-            String code = Optional.ofNullable(SimService.of(machine).lastExit).map(ExitReason::code).orElse("");
+            String code = SimService.of(machine).lastExitCode();
             check(SimService.of(machine).joins || code.equals("set_aside"), "REFUSES", machine.name() + " does not exit with set_aside");
         }
         cluster.machines.forEach(SimNode::stop);

@@ -86,7 +86,8 @@ final class HistorySimulation {
         for (int i = random.below(3); i >= 0; i--) {
             victim.start();
             scene.pass(3 * SECOND);
-            check(SimService.of(victim).lastExit != null && SimService.of(victim).lastExit.code().equals("data_rolled_back"), "REFUSES", "a stale copy runs");
+            check(SimService.of(victim).lastExitCode().equals("data_rolled_back"), "REFUSES",
+                    "a stale copy runs");
             except(List.of(victim)).stream().filter(_ -> random.percent(50)).forEach(SimNode::restart);
         }
         victim.replaceVolume(original);
@@ -183,7 +184,8 @@ final class HistorySimulation {
         SimService.of(first).listed = 1;
         first.start();
         scene.await("its first member", () -> isReady(first));
-        requireNonNull(first.member()).replica().requests().change(new MemberChange.Add(SimService.of(second).id, second.url(), false), false, _ -> {});
+        requireNonNull(first.member()).replica().requests().change(new MemberChange.Add(SimService.of(second).id, second.url(), false),
+                false, _ -> {});
         SimService.of(second).joins = true;
         second.start();
         scene.await("its second member", () -> isReady(second));

@@ -3,7 +3,6 @@ package dev.raftd.simulation.scenarios;
 import static dev.raftd.simulation.world.BrokenInvariant.check;
 import static dev.raftd.simulation.world.RunParameters.SECOND;
 
-import dev.raftd.server.start.process.ExitReason;
 import dev.raftd.server.store.members.MemberChange;
 import dev.raftd.simulation.deployment.Deployment;
 import dev.raftd.simulation.deployment.SimBackup;
@@ -16,7 +15,6 @@ import dev.raftd.simulation.world.SimProcess;
 import dev.raftd.simulation.world.SimulationResult;
 import dev.raftd.simulation.world.World;
 import java.util.List;
-import java.util.Optional;
 
 /// Simulates the starts of three members amid power cuts. The seed's lowest three bits select `--self-repair`, `--follow` and an archive.
 ///
@@ -175,7 +173,7 @@ public final class LifeCycleSimulation {
         SimService.of(machine).lastExit = null;
         machine.start();
         scene.pass(3 * SECOND);
-        check(Optional.ofNullable(SimService.of(machine).lastExit).map(ExitReason::code).equals(Optional.of(code)), "REFUSES",
+        check(SimService.of(machine).lastExitCode().equals(code), "REFUSES",
                 machine.name() + " does not exit with " + code);
     }
 

@@ -133,7 +133,8 @@ final class PlaceFaults {
         check(member.replica().requests().notServingReason() != null, "OWN_DIRECTORY", machine.name() + " serves without its directory");
         long operations = machine.disk().operations();
         scene.pass(4 * SECOND);
-        check(member.equals(machine.member()) && !member.replica().view().leads(), "OWN_DIRECTORY", machine.name() + " has exited, or leads");
+        check(member.equals(machine.member()) && !member.replica().view().leads(), "OWN_DIRECTORY",
+                machine.name() + " has exited, or leads");
         Map<String, byte[]> files = machine.disk().contents();
         check(machine.disk().operations() == operations && files.entrySet().stream()
                 .allMatch(file -> Arrays.equals(file.getValue(), replacement.contents().get(file.getKey()))), "OWN_DIRECTORY",

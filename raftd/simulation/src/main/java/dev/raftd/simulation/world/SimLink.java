@@ -47,13 +47,11 @@ public final class SimLink {
         return url;
     }
 
-    public @Nullable
-    SimConnection connection() {
+    public @Nullable SimConnection connection() {
         return connection;
     }
 
-    public @Nullable
-    SimConnection previous() {
+    public @Nullable SimConnection previous() {
         return previous;
     }
 

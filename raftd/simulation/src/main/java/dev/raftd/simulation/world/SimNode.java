@@ -69,14 +69,12 @@ public final class SimNode {
         return program;
     }
 
-    public @Nullable
-    SimProcess process() {
+    public @Nullable SimProcess process() {
         return process;
     }
 
     /// The process, if it has finished starting; otherwise null.
-    public @Nullable
-    SimProcess member() {
+    public @Nullable SimProcess member() {
         return process != null && process.isServing() ? process : null;
     }
 

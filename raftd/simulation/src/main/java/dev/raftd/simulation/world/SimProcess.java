@@ -579,7 +579,8 @@ public final class SimProcess {
         if (transport != null) {
             transport.ended();
             // the kernel closes the sockets of a process in any order
-            world.net.holdPort(node.id(), random.percent(50) ? 0 : random.between(0, world.parameters.tickMillis() * RunParameters.MILLIS / 4));
+            world.net.holdPort(node.id(),
+                    random.percent(50) ? 0 : random.between(0, world.parameters.tickMillis() * RunParameters.MILLIS / 4));
         }
     }
 }

@@ -193,14 +193,12 @@ public final class SimTransport implements Transport {
         return receivedSnapshot;
     }
 
-    public @Nullable
-    SimLink link(long peer) {
+    public @Nullable SimLink link(long peer) {
         return links.get(peer);
     }
 
     /// The link to whichever member is expected on a machine.
-    public @Nullable
-    SimLink linkTo(SimNode machine) {
+    public @Nullable SimLink linkTo(SimNode machine) {
         return links.values().stream().filter(link -> link.url().equals(machine.url())).findFirst().orElse(null);
     }
 

@@ -131,8 +131,7 @@ public final class World {
         return faultsEnded;
     }
 
-    public @Nullable
-    Violation violation() {
+    public @Nullable Violation violation() {
         return violation;
     }
 
@@ -145,8 +144,7 @@ public final class World {
     }
 
     /// Null if no machine has the peer URL.
-    public @Nullable
-    SimNode at(String url) {
+    public @Nullable SimNode at(String url) {
         for (SimNode node : nodes.values()) {
             if (node.url().equals(url)) {
                 return node;
@@ -156,8 +154,7 @@ public final class World {
     }
 
     /// Null unless a member serves at the peer URL.
-    public @Nullable
-    SimProcess memberAt(String url) {
+    public @Nullable SimProcess memberAt(String url) {
         SimNode node = at(url);
         return node == null ? null : node.member();
     }
@@ -181,8 +178,7 @@ public final class World {
     }
 
     /// The leader of the latest term, null if there is none.
-    public @Nullable
-    SimProcess leader() {
+    public @Nullable SimProcess leader() {
         SimProcess leader = null;
         long term = -1;
         for (SimProcess process : running()) {

@@ -19,9 +19,12 @@ import org.junit.jupiter.api.Test;
 final class LinkFaultElectionsTest {
     private static final int SEEDS = 20;
     private static final Mutant RANDOM_TIMEOUTS = new Mutant("random-timeouts", "Members wait for a random election timeout.", "", List.of(
-            new Mutant.Edit("raftd/server/src/main/java/dev/raftd/server/replica/failover/LeaderFailover.java", "endedStreams.add(peer);", ""),
-            new Mutant.Edit("raftd/server/src/main/java/dev/raftd/server/replica/failover/LeaderTimeout.java", "if (mayLead) {", "if (false) {"),
-            new Mutant.Edit("raftd/simulation/src/main/java/dev/raftd/simulation/scenarios/RecoveryPhase.java", "if (check.isApplicable()) {",
+            new Mutant.Edit("raftd/server/src/main/java/dev/raftd/server/replica/failover/LeaderFailover.java", "endedStreams.add(peer);",
+                    ""),
+            new Mutant.Edit("raftd/server/src/main/java/dev/raftd/server/replica/failover/LeaderTimeout.java", "if (mayLead) {",
+                    "if (false) {"),
+            new Mutant.Edit("raftd/simulation/src/main/java/dev/raftd/simulation/scenarios/RecoveryPhase.java",
+                    "if (check.isApplicable()) {",
                     "if (false) {")));
 
     /// Counts the elections that the faults of a seed cause. Its interface uses only JDK types, which all class loaders share.

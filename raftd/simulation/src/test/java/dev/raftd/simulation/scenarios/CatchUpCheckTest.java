@@ -19,7 +19,8 @@ class CatchUpCheckTest {
                     IdleWorlds.runElections(world, 6);
                     SimProcess leader = world.leader();
                     RecoveryPhase phase = new RecoveryPhase(IdleWorlds.workload(world), new Nemesis(world), List.of(), List.of());
-                    new CatchUpCheck(IdleWorlds.workload(world), leader, world.node(leader.id() % members + 1)).run(phase, absence, slowness, 40);
+                    new CatchUpCheck(IdleWorlds.workload(world), leader, world.node(leader.id() % members + 1)).run(phase, absence,
+                            slowness, 40);
                     assertThat(world.violation()).as("%s, slow %s, %d members", absence, slowness, members).isNull();
                 }
             }

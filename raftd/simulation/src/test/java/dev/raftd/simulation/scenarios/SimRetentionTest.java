@@ -32,7 +32,9 @@ class SimRetentionTest {
 
     private static World overwritten(boolean givesWay) {
         World world = LongStream.iterate(1, seed -> seed + 1).mapToObj(seed -> IdleWorlds.starting(seed, 3))
-                .filter(each -> each.parameters.workload().hasDefaultRetention() == givesWay && IdleWorlds.workload(each).values.indexBytesMax > 0).findFirst().orElseThrow();
+                .filter(each -> each.parameters.workload().hasDefaultRetention() == givesWay
+                        && IdleWorlds.workload(each).values.indexBytesMax > 0)
+                .findFirst().orElseThrow();
         IdleWorlds.runElections(world, 4);
         String key = "k".repeat((int) IdleWorlds.workload(world).values.indexBytesMax / 100);
         for (int i = 0; i < PUTS; i++) {
