@@ -11,7 +11,8 @@
 /// Each package uses only those below it.
 ///
 /// 1. A run is fully determined by its seed and its options, on every machine and in every JVM.
-/// 2. The simulation draws random numbers only from its seed, and never iterates over a hash map. Only [SimulationRunner] reads a real clock.
+/// 2. The simulation draws random numbers only from its seed, and never iterates over a hash map. Only [SimulationRunner] reads a real
+///    clock.
 ///
 /// Threads: one thread of a simulation runs at a time. [SeedRun] runs many simulations in parallel.
 ///
