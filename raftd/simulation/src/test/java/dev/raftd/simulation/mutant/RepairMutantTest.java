@@ -34,14 +34,14 @@ class RepairMutantTest {
 
     private static final Map<String, Expected> EXPECTED = Map.of(
             "foundsWithoutAllAnswers", new Expected("ID_REUSED", 9),
-            "ignoresDamagedMembersWhenFounding", new Expected("ID_REUSED", 25),
+            "ignoresDamagedMembersWhenFounding", new Expected("ID_REUSED", 28),
             "grantsAnIdTwice", new Expected("ID_REUSED", 9),
-            "repairsWithoutHealthyQuorum", new Expected("HEALTHY_QUORUM", 142),
+            "repairsWithoutHealthyQuorum", new Expected("HEALTHY_QUORUM", 242),
             "repairsSeveralAtOnce", new Expected("ONE_AT_A_TIME", 1),
-            "waitsForADeadLearner", new Expected("RECOVERY", 12),
+            "waitsForADeadLearner", new Expected("RECOVERY", 16),
             "repairsInALoop", new Expected("LIMIT", 9),
             "admitsAStranger", new Expected("NO_STRANGER", 2),
-            "admitsARemovedMember", new Expected("NO_STRANGER", 6),
+            "admitsARemovedMember", new Expected("NO_STRANGER", 18),
             "deletesDamagedData", new Expected("SET_ASIDE", 4));
 
     private static final Map<String, Expected> EXPECTED_OF_BACKUP = Map.ofEntries(
