@@ -233,7 +233,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule theDecisionOfAStartHasNoIo = noClasses().that().haveNameMatching(".*\\.startup\\.\\w*(Rules|Plan)(\\$.*)?")
             .should().dependOnClassesThat()
-            .haveNameMatching(".*\\.(Disk|RealDisk|DataDir\\w*|StartHost|SelfRepair|PeerDialer|System|Thread|Instant|Logger)")
+            .haveNameMatching(".*\\.(Disk|RealDisk|DataDir\\w*|StartHost|RepairStart|PeerDialer|System|Thread|Instant|Logger)")
             .orShould().callMethodWhere(DescribedPredicate.describe("it looks up host names",
                     call -> call.getName().matches("isSameAs|requireOwnUrl|requireSelfInPeers")))
             .because("the same facts must give the same start, in the daemon and in the simulation");

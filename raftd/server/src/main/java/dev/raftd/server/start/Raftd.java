@@ -27,7 +27,7 @@ import dev.raftd.server.start.settings.ClusterConfig;
 import dev.raftd.server.start.settings.MemberConfig;
 import dev.raftd.server.start.startup.MemberFiles;
 import dev.raftd.server.start.startup.RealHost;
-import dev.raftd.server.start.startup.SelfRepair;
+import dev.raftd.server.start.startup.RepairStart;
 import dev.raftd.server.start.startup.StartHost;
 import dev.raftd.server.start.startup.StartRun;
 import dev.raftd.server.start.upkeep.TaskTable;
@@ -53,7 +53,7 @@ public final class Raftd implements StartHost.Attempt {
 
     private final RealHost host;
     private final MemberConfig config;
-    private final @Nullable SelfRepair repair;
+    private final @Nullable RepairStart repair;
     private final Consumer<String> onListening;
     private final ProcessExit exit;
     /// Guarded by this once the threads run, like the next field.
@@ -71,7 +71,7 @@ public final class Raftd implements StartHost.Attempt {
 
     private record Loaded(MemberFiles files, MemberParts parts, HistoryFiles history) {}
 
-    private Raftd(RealHost host, ClusterConfig cluster, @Nullable SelfRepair repair, Consumer<String> onListening) {
+    private Raftd(RealHost host, ClusterConfig cluster, @Nullable RepairStart repair, Consumer<String> onListening) {
         this.host = host;
         this.repair = repair;
         this.onListening = onListening;
@@ -112,7 +112,7 @@ public final class Raftd implements StartHost.Attempt {
         CrashRecovery.Recovered recovered = CrashRecovery.open(dir, configs.log(), preload::isVerified);
         started.add(recovered.log());
         if (repair != null) {
-            exit.onHalt(SelfRepair::exitReason, repair::noteFault);
+            exit.onHalt(RepairStart::exitReason, repair::noteFault);
         } else {
             exit.storeRollbackIn(recovered.verdicts());
         }

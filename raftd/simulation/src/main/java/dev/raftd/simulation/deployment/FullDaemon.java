@@ -30,7 +30,7 @@ import dev.raftd.server.replica.host.ReplicaListeners;
 import dev.raftd.server.replica.host.StoreListener;
 import dev.raftd.server.start.process.ExitReason;
 import dev.raftd.server.start.startup.MemberFiles;
-import dev.raftd.server.start.startup.SelfRepair;
+import dev.raftd.server.start.startup.RepairStart;
 import dev.raftd.server.start.startup.StartHost;
 import dev.raftd.server.start.startup.StartRun;
 import dev.raftd.server.store.kv.StoreState;
@@ -67,7 +67,7 @@ public final class FullDaemon extends SimDaemon implements KeeperView {
     private final SimNode machine;
     private final SimService service;
     private final SimAddresses addresses;
-    private @Nullable SelfRepair repair;
+    private @Nullable RepairStart repair;
     private @Nullable Parts parts;
     private SimBackup.@Nullable MemberBackup backup;
     private @Nullable CopyDriver driver;

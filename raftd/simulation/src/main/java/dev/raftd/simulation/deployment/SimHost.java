@@ -19,7 +19,7 @@ import dev.raftd.server.start.process.ExitReason;
 import dev.raftd.server.start.settings.ClusterConfig;
 import dev.raftd.server.start.settings.DerivedIds;
 import dev.raftd.server.start.startup.ImportRules;
-import dev.raftd.server.start.startup.SelfRepair;
+import dev.raftd.server.start.startup.RepairStart;
 import dev.raftd.server.start.startup.StartHost;
 import dev.raftd.server.start.startup.StartPlan;
 import dev.raftd.server.start.startup.StartRun;
@@ -170,14 +170,14 @@ public final class SimHost implements StartHost {
     }
 
     @Override
-    public void importSource(StartPlan.Import plan, @Nullable SelfRepair current) throws RecoveryException, UnavailableException {
+    public void importSource(StartPlan.Import plan, @Nullable RepairStart current) throws RecoveryException, UnavailableException {
         SimCopy copy = requireNonNull(cluster.copy);
         ImportRules.requireUnfenced(copy.source.rules.alarms(), List.of());
         copy.importInto(machine, plan);
     }
 
     @Override
-    public void publish(StartPlan.Wait wait, SelfRepair current) {
+    public void publish(StartPlan.Wait wait, RepairStart current) {
         machine.trace("waits: " + wait.detail());
         waiting = wait;
         published = current.state();

@@ -251,7 +251,7 @@ public final class RealHost implements StartHost {
     }
 
     @Override
-    public void importSource(StartPlan.Import plan, @Nullable SelfRepair repair) throws UnavailableException, RecoveryException {
+    public void importSource(StartPlan.Import plan, @Nullable RepairStart repair) throws UnavailableException, RecoveryException {
         if (repair != null) {
             waiting.importing("connecting to the source", repair);
         }
@@ -259,7 +259,7 @@ public final class RealHost implements StartHost {
     }
 
     @Override
-    public void publish(StartPlan.Wait wait, SelfRepair repair) throws UsageException, UnavailableException {
+    public void publish(StartPlan.Wait wait, RepairStart repair) throws UsageException, UnavailableException {
         waiting.waits(wait, repair, survey.failures());
     }
 

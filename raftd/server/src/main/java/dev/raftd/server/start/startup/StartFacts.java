@@ -6,6 +6,7 @@ import dev.raftd.server.lifecycle.incarnation.Occupant;
 import dev.raftd.server.lifecycle.repair.PeerState;
 import dev.raftd.server.lifecycle.repair.RepairAnswer;
 import dev.raftd.server.lifecycle.repair.RepairNote;
+import dev.raftd.server.lifecycle.repair.Volume;
 import dev.raftd.server.network.transport.CallingMember;
 import dev.raftd.server.store.kv.StoreState;
 import java.util.Map;

@@ -89,10 +89,10 @@ public interface StartHost {
     void forceNewCluster(boolean hasBegun) throws UsageException, RecoveryException;
 
     /// Serves its progress on the ports.
-    void importSource(StartPlan.Import plan, @Nullable SelfRepair repair) throws UnavailableException, RecoveryException;
+    void importSource(StartPlan.Import plan, @Nullable RepairStart repair) throws UnavailableException, RecoveryException;
 
     /// Serves the reason for a wait on the ports, until [#closePorts].
-    void publish(StartPlan.Wait wait, SelfRepair repair) throws UsageException, UnavailableException;
+    void publish(StartPlan.Wait wait, RepairStart repair) throws UsageException, UnavailableException;
 
     void publish(StartPlan.WaitToFound wait) throws UsageException, UnavailableException;
 

@@ -134,15 +134,15 @@ public sealed interface StartPlan {
                 case StartFacts.Twin twin -> EntryRules.unlessTwin(twin);
                 case StartFacts.Called called -> EntryRules.unlessCalled(settings, called);
                 case StartFacts.Successors successors -> new SuccessorRules(settings, successors.asked(), successors.peers()).decide();
-                case StartFacts.Round round -> new SelfRepairRules(round).decide(settings);
-                case StartFacts.LeaderAnswer answer -> SelfRepairRules.answered(answer);
+                case StartFacts.Round round -> new RepairStartRules(round).decide(settings);
+                case StartFacts.LeaderAnswer answer -> RepairStartRules.answered(answer);
                 case StartFacts.OpenLog log -> open.load(log);
                 case StartFacts.LoadedStore store -> open.replay(store);
                 case StartFacts.ReplayedStore store -> open.serve(store);
-                case StartFacts.Failed failed -> SelfRepairRules.afterFailure(failed.cause(), facts.progress());
+                case StartFacts.Failed failed -> RepairStartRules.afterFailure(failed.cause(), facts.progress());
             };
         } catch (UsageException | UnavailableException | RecoveryException | RemovedException | LostDataException | StorageException e) {
-            return SelfRepairRules.afterFailure(e, facts.progress());
+            return RepairStartRules.afterFailure(e, facts.progress());
         }
     }
 }

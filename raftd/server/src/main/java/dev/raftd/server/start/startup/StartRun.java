@@ -36,12 +36,12 @@ public final class StartRun {
     private StartFacts.@Nullable Stage stage;
     private @Nullable MemberAnswers answers;
     private @Nullable ArchiveFinding archive;
-    private @Nullable SelfRepair repair;
+    private @Nullable RepairStart repair;
     private StartHost.@Nullable Attempt attempt;
     private @Nullable Opened opened;
 
     public interface Attempts {
-        StartHost.Attempt begin(ClusterConfig cluster, @Nullable SelfRepair repair);
+        StartHost.Attempt begin(ClusterConfig cluster, @Nullable RepairStart repair);
     }
 
     private record Opened(long clusterId, Storage log, boolean isRestored) {}
@@ -200,9 +200,9 @@ public final class StartRun {
         return decide(round);
     }
 
-    private SelfRepair repair() throws UsageException {
+    private RepairStart repair() throws UsageException {
         if (repair == null) {
-            repair = new SelfRepair(settings, host.directory());
+            repair = new RepairStart(settings, host.directory());
         }
         return repair;
     }

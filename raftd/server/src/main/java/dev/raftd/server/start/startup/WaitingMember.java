@@ -59,7 +59,7 @@ final class WaitingMember {
     }
 
     /// @param silent why members did not answer
-    void waits(StartPlan.Wait wait, SelfRepair repair, String silent) throws UsageException, UnavailableException {
+    void waits(StartPlan.Wait wait, RepairStart repair, String silent) throws UsageException, UnavailableException {
         StartFacts.Round round = repair.round();
         CauseCode code = wait.isMajorityLost() ? CauseCode.MAJORITY_LOST : CauseCode.REPAIR_WAITING;
         String subject = "the data directory of " + round.plan().name() + " is " + repair.condition() + ", and ";
@@ -119,7 +119,7 @@ final class WaitingMember {
         }
     }
 
-    void importing(String detail, @Nullable SelfRepair repair) {
+    void importing(String detail, @Nullable RepairStart repair) {
         try {
             serve(repair == null ? ALONE : stateOf(repair), CauseCode.IMPORTING, detail, null);
         } catch (UsageException | UnavailableException e) {
@@ -143,12 +143,12 @@ final class WaitingMember {
     }
 
     void removed() throws UsageException, UnavailableException {
-        serve(ALONE, CauseCode.REPAIR_WAITING, SelfRepairRules.REMOVED_UNTIL_RESTART, null);
-        LOG.warn("self-repair: {}", SelfRepairRules.REMOVED_UNTIL_RESTART);
-        ServiceManager.finalStatus(SelfRepairRules.REMOVED_UNTIL_RESTART);
+        serve(ALONE, CauseCode.REPAIR_WAITING, RepairStartRules.REMOVED_UNTIL_RESTART, null);
+        LOG.warn("self-repair: {}", RepairStartRules.REMOVED_UNTIL_RESTART);
+        ServiceManager.finalStatus(RepairStartRules.REMOVED_UNTIL_RESTART);
     }
 
-    private PeerState stateOf(SelfRepair repair) {
+    private PeerState stateOf(RepairStart repair) {
         return repair.state().withSite(advisor().site(repair.condition()));
     }
 

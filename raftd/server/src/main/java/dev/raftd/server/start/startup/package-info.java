@@ -4,7 +4,7 @@
 ///
 ///     facts                     rules                           main outcomes, besides Refuse
 ///     the closed directory      DirectoryRules, RestoredRules   ForceNewCluster, TakeId
-///     a round of self-repair    SelfRepairRules                 Wait, Replace, Import, Admit
+///     a round of self-repair    RepairStartRules                Wait, Replace, Import, Admit
 ///     the members' answers      EntryRules, ListRules           Continue, Found, Join, Import
 ///     before a founding         FormerDataRules, SuccessorRules WaitToFound
 ///     the log, then the store   OpenDataRules, ListRules        LoadStore, Replay, Serve
@@ -21,7 +21,7 @@
 /// 5. Old data is moved only after the new member is committed, or the old one is removed. Until then, `raftd recover` can use it.
 /// 6. With `--follow`, only the founder with the lowest URL starts. It imports the source, and the others join it as new members.
 ///
-/// Threads: `main`. A running member also uses [SelfRepair] and [RecoveryAdvisor], to store a fault and to ask the other members.
+/// Threads: `main`. A running member also uses [RepairStart] and [RecoveryAdvisor], to store a fault and to ask the other members.
 ///
 /// ## Decisions
 ///

@@ -16,6 +16,7 @@ import dev.raftd.server.lifecycle.repair.RepairIds;
 import dev.raftd.server.lifecycle.repair.RepairNote;
 import dev.raftd.server.lifecycle.repair.RepairNote.NoteStage;
 import dev.raftd.server.lifecycle.repair.RepairRequest;
+import dev.raftd.server.lifecycle.repair.Volume;
 import dev.raftd.server.start.process.ExitReason;
 import dev.raftd.server.start.startup.StartPlan.Admit;
 import dev.raftd.server.start.startup.StartPlan.StoreNote;
@@ -30,7 +31,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The stages of [StartPlan#of] with `--self-repair`, in which a member founds, replaces itself or joins without an operator.
-final class SelfRepairRules {
+final class RepairStartRules {
     /// Why a member that may rejoin waits after its removal.
     static final String REMOVED_UNTIL_RESTART = "the member was removed from its cluster; stop it, or restart it to join as a new member";
     /// Running members reconnect every second, so by then one that is missing from the list has shown itself.
@@ -44,7 +45,7 @@ final class SelfRepairRules {
     private final Map<String, PeerState> peers;
     private final ArchiveFinding archive;
 
-    SelfRepairRules(StartFacts.Round round) {
+    RepairStartRules(StartFacts.Round round) {
         this.round = round;
         plan = round.plan();
         peers = round.peers();

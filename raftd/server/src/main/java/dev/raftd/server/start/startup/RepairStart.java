@@ -12,6 +12,8 @@ import dev.raftd.server.lifecycle.repair.PeerState;
 import dev.raftd.server.lifecycle.repair.RepairAnswer;
 import dev.raftd.server.lifecycle.repair.RepairNote;
 import dev.raftd.server.lifecycle.repair.RepairNote.NoteStage;
+import dev.raftd.server.lifecycle.repair.RepairVolume;
+import dev.raftd.server.lifecycle.repair.Volume;
 import dev.raftd.server.start.process.ExitReason;
 import dev.raftd.server.store.log.AddressFiles;
 import dev.raftd.server.store.log.DataDir;
@@ -27,8 +29,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// The directory is not locked between the rounds, so an operator can restore into it while the member waits. All methods may throw
 /// [StorageException].
-public final class SelfRepair {
-    private static final Logger LOG = LoggerFactory.getLogger(SelfRepair.class);
+public final class RepairStart {
+    private static final Logger LOG = LoggerFactory.getLogger(RepairStart.class);
     private static final ArchiveFinding NOT_PROBED = new ArchiveFinding.Unknown("this member has not looked at it yet", false);
 
     private final StartSettings settings;
@@ -44,7 +46,7 @@ public final class SelfRepair {
     private @Nullable String leaderUrl;
     private @Nullable String summary;
 
-    SelfRepair(StartSettings settings, Disk root) {
+    RepairStart(StartSettings settings, Disk root) {
         this.settings = settings;
         this.root = root;
         plan = RepairPlan.of(settings);
@@ -86,7 +88,7 @@ public final class SelfRepair {
 
     /// What this member tells other starting members.
     public PeerState state() {
-        PeerState.Phase phase = new SelfRepairRules(round()).phase(volume);
+        PeerState.Phase phase = new RepairStartRules(round()).phase(volume);
         return new PeerState(phase, phase == PeerState.Phase.LOST ? 0 : plan.clusterId(), List.of(), null, 0);
     }
 
@@ -132,7 +134,7 @@ public final class SelfRepair {
 
     /// Returns the settings from before the admission.
     StartSettings retry(Exception cause) {
-        if (SelfRepairRules.isLoss(cause)) {
+        if (RepairStartRules.isLoss(cause)) {
             LOG.error("self-repair: {}", cause.getMessage());
             noteFault(cause);
         } else {
@@ -175,7 +177,7 @@ public final class SelfRepair {
     /// The reason to report for a fault of the running member. If the next start repairs it, service managers should restart the member.
     public static ExitReason exitReason(Throwable cause) {
         ExitReason reason = ExitReason.of(cause);
-        return SelfRepairRules.isLoss(cause)
+        return RepairStartRules.isLoss(cause)
                 ? new ExitReason(reason.code(), reason.message() + " (with --self-repair, restarting the member is enough)",
                         ExitStatus.NEEDS_REPAIR)
                 : reason;
@@ -188,7 +190,7 @@ public final class SelfRepair {
             if (!lost.isOtherDirectory() || !(volume instanceof Volume.Intact)) {
                 noteLoss(NoteStage.ROLLED_BACK);
             }
-        } else if (SelfRepairRules.isLoss(cause)) {
+        } else if (RepairStartRules.isLoss(cause)) {
             hasFailedToOpen = true;
             noteLoss(NoteStage.DAMAGED);
         }

@@ -42,7 +42,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// The decisions of member 2 of three, in situations that the simulation does not create.
-class SelfRepairTest {
+class RepairStartTest {
     private static final SortedMap<Long, Address> LIST = new TreeMap<>(
             Map.of(1L, new Address("peer1", 1), 2L, new Address("peer2", 1), 3L, new Address("peer3", 1)));
     private static final long CLUSTER = DerivedIds.cluster(LIST, "token");
@@ -61,7 +61,7 @@ class SelfRepairTest {
     private StartHost.Quiet quiet = new StartHost.Quiet(3_000, false);
     private ArchiveFinding archive = ABSENT;
     private SimDisk disk = new SimDisk();
-    private SelfRepair repair = new SelfRepair(PLAN, disk);
+    private RepairStart repair = new RepairStart(PLAN, disk);
 
     private static PeerState waiting(Phase phase, long clusterId) {
         return new PeerState(phase, clusterId, List.of(), null, 0);
@@ -107,7 +107,7 @@ class SelfRepairTest {
 
     private void restartOn(SimDisk volume) {
         disk = volume;
-        repair = new SelfRepair(PLAN, disk);
+        repair = new RepairStart(PLAN, disk);
     }
 
     private void storeDamagedData() throws IOException {
@@ -264,7 +264,7 @@ class SelfRepairTest {
         try (DataDir dir = DataDir.open(disk, new Identity(2, CLUSTER))) {
             CrashRecovery.open(dir, new LogConfig(4096, 1 << 20, 0, 0, 0)).log().close();
         }
-        repair = new SelfRepair(REJOINING, disk);
+        repair = new RepairStart(REJOINING, disk);
         assertThat(round(Map.of(ONE, ledByOne(CLUSTER)))).isEqualTo(new Admit(2, CLUSTER, Kind.CONTINUE));
 
         Map<String, PeerState> without = Map.of(ONE,
@@ -281,12 +281,12 @@ class SelfRepairTest {
     void withRejoinOnlyTheNextProcessUndoesARemoval() {
         Map<String, PeerState> peers = Map.of(ONE, ledByOne(CLUSTER));
         RepairAnswer removed = new RepairAnswer(Verdict.REMOVED, 77, "");
-        repair = new SelfRepair(REJOINING, disk);
+        repair = new RepairStart(REJOINING, disk);
         var _ = answered((Replace) round(peers), new RepairAnswer(Verdict.OFFERED, 77, ""));
-        assertThat(answered((Replace) round(peers), removed)).isEqualTo(new Wait(SelfRepairRules.REMOVED_UNTIL_RESTART));
+        assertThat(answered((Replace) round(peers), removed)).isEqualTo(new Wait(RepairStartRules.REMOVED_UNTIL_RESTART));
         assertThat(((Replace) round(peers)).request().offeredId()).isEqualTo(77);
 
-        repair = new SelfRepair(REJOINING, disk);
+        repair = new RepairStart(REJOINING, disk);
         var _ = answered((Replace) round(peers), removed);
         assertThat(((Replace) round(peers)).request().offeredId()).isZero();
     }

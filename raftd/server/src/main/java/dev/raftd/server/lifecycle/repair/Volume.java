@@ -1,12 +1,11 @@
-package dev.raftd.server.start.startup;
+package dev.raftd.server.lifecycle.repair;
 
 import dev.raftd.server.lifecycle.incarnation.IncarnationHistory;
-import dev.raftd.server.lifecycle.repair.RepairNote;
 import dev.raftd.server.store.log.Identity;
 import org.jspecify.annotations.Nullable;
 
 /// What a starting member finds in its data directory.
-sealed interface Volume {
+public sealed interface Volume {
     record Blank() implements Volume {}
 
     /// The data is not known to be damaged or outdated.

@@ -1,11 +1,9 @@
-package dev.raftd.server.start.startup;
+package dev.raftd.server.lifecycle.repair;
 
 import dev.raftd.server.base.disk.Disk;
 import dev.raftd.server.base.disk.StorageException;
 import dev.raftd.server.lifecycle.incarnation.Incarnation;
 import dev.raftd.server.lifecycle.incarnation.IncarnationHistory;
-import dev.raftd.server.lifecycle.repair.KeptCopies;
-import dev.raftd.server.lifecycle.repair.RepairNote;
 import dev.raftd.server.lifecycle.repair.RepairNote.NoteStage;
 import dev.raftd.server.store.log.DataDir;
 import dev.raftd.server.store.log.Identity;
@@ -17,19 +15,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Reads and changes the data directory during a repair. Every step can be repeated after a crash.
-final class RepairVolume {
+public final class RepairVolume {
     private static final Logger LOG = LoggerFactory.getLogger(RepairVolume.class);
 
     private final Disk root;
     private final RepairFiles files;
 
-    RepairVolume(Disk root) {
+    public RepairVolume(Disk root) {
         this.root = root;
         files = new RepairFiles(root);
     }
 
     /// Completes an interrupted move of the old data, and returns what the directory contains.
-    Volume inspect() {
+    public Volume inspect() {
         String text = files.readNote();
         RepairNote note = text == null ? null : RepairNote.decode(text);
         Identity identity = null;
@@ -77,7 +75,7 @@ final class RepairVolume {
     }
 
     /// Deletes [KeptCopies#PERMISSION_FILE], and returns whether it existed.
-    boolean takeOverride() {
+    public boolean takeOverride() {
         boolean existed = KeptCopies.takePermission(root);
         if (existed) {
             LOG.warn("self-repair: found and deleted {}; it permits an empty cluster if it was created while this process waited",
@@ -86,16 +84,16 @@ final class RepairVolume {
         return existed;
     }
 
-    void write(RepairNote note) {
+    public void write(RepairNote note) {
         files.writeNote(note.encode());
     }
 
-    void deleteNote() {
+    public void deleteNote() {
         files.deleteNote();
     }
 
     /// Moves the old data to the first subdirectory that is free. If none is, it replaces the newest copy.
-    void setAside(RepairNote note) {
+    public void setAside(RepairNote note) {
         int copy = 1;
         while (copy < RepairFiles.COPIES && files.hasCopy(copy)) {
             copy++;
