@@ -9,7 +9,7 @@
 ///
 /// This package uses neither clocks, random numbers nor sockets, so the simulation runs it unchanged.
 ///
-/// Threads: none; the rules are pure functions.
+/// Threads: none of its own; the rules are pure functions.
 ///
 /// ## Decisions
 ///
