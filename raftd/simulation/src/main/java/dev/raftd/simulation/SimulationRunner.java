@@ -12,6 +12,7 @@ import dev.raftd.simulation.scenarios.SwitchSimulation;
 import dev.raftd.simulation.world.SimOptions;
 import dev.raftd.simulation.world.SimulationResult;
 import dev.raftd.simulation.world.SimulationResult.Violation;
+import java.io.Console;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -109,7 +110,7 @@ public final class SimulationRunner {
         int members = Objects.requireNonNullElse(bounds.members(), SimOptions.MEMBERS_DEFAULT);
         int clients = Objects.requireNonNullElse(bounds.clients(), SimOptions.CLIENTS_DEFAULT);
         Long seeds = request.seeds().count();
-        if (request.seeds().threads() < 1 || members < 1 || clients < 1 || seeds != null && seeds < 1) {
+        if (request.seeds().threads() < 1 || members < 1 || clients < 1 || (seeds != null && seeds < 1)) {
             throw new UsageException("--threads, --members, --clients and --seeds must be 1 or more");
         }
         return new SimOptions(SimOptions.DEFAULT.faultMillis(), members, clients, bounds.without(), bounds.faults(), Set.of(), false);
@@ -122,7 +123,8 @@ public final class SimulationRunner {
 
     private void showProgress(SeedRun.Summary soFar) {
         long now = System.nanoTime();
-        if (System.console() == null || now - lastProgressNanos < PROGRESS_NANOS) {
+        Console console = System.console();
+        if (console == null || !console.isTerminal() || now - lastProgressNanos < PROGRESS_NANOS) {
             return;
         }
         lastProgressNanos = now;
