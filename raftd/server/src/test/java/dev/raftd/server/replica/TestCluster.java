@@ -489,8 +489,7 @@ public final class TestCluster {
             answer = given;
         }
 
-        public @Nullable
-        Result<T> answer() {
+        public @Nullable Result<T> answer() {
             return answer;
         }
     }
@@ -518,8 +517,7 @@ public final class TestCluster {
     }
 
     /// The value that a linearizable read through this member returns.
-    public @Nullable
-    String get(long at, String key) {
+    public @Nullable String get(long at, String key) {
         StoreView view = ok(this.<StoreView>ask(reply -> replica(at).requests().read(false, reply)));
         var kv = view.get(Bytes.utf8(key));
         return kv == null ? null : kv.value().toString();

@@ -68,8 +68,7 @@ public final class RaftLoop {
     }
 
     /// See [LoopAdmission#refusal(Predicate)].
-    public @Nullable
-    Failure refusal(Predicate<Effects> selected) {
+    public @Nullable Failure refusal(Predicate<Effects> selected) {
         return admission.refusal(selected);
     }
 
@@ -117,8 +116,7 @@ public final class RaftLoop {
     }
 
     /// See [LevelNegotiation#unsupportedBy].
-    public @Nullable
-    Failure unsupportedBy(long member, int level) {
+    public @Nullable Failure unsupportedBy(long member, int level) {
         return parts.levels.unsupportedBy(member, level);
     }
 
@@ -218,8 +216,7 @@ public final class RaftLoop {
     }
 
     /// See [LeaderChecks#levelObstacle].
-    public @Nullable
-    Failure levelObstacle(int level, Predicate<Long> mustSupport) {
+    public @Nullable Failure levelObstacle(int level, Predicate<Long> mustSupport) {
         return parts.checks.levelObstacle(level, mustSupport);
     }
 

@@ -53,8 +53,7 @@ public final class PendingChanges {
     }
 
     /// Describes the unapplied change that a new one must wait for; null if this member has proposed none.
-    public @Nullable
-    String pending(long appliedIndex) {
+    public @Nullable String pending(long appliedIndex) {
         return lastChangeIndex > appliedIndex ? "the previous change (entry " + lastChangeIndex + ") is not applied yet" : null;
     }
 

@@ -120,8 +120,7 @@ public final class SnapshotFiles implements Transport.Snapshots {
     }
 
     /// Opens the snapshot with this index and term; returns null if it no longer exists.
-    public @Nullable
-    Backup openIfPresent(long index, long term) {
+    public @Nullable Backup openIfPresent(long index, long term) {
         for (SnapshotStore.Info info : files.list()) {
             SnapshotMetadata metadata = info.metadata();
             if (metadata.index() == index && metadata.term() == term) {
