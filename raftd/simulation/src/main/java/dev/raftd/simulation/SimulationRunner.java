@@ -12,7 +12,6 @@ import dev.raftd.simulation.scenarios.SwitchSimulation;
 import dev.raftd.simulation.world.SimOptions;
 import dev.raftd.simulation.world.SimulationResult;
 import dev.raftd.simulation.world.SimulationResult.Violation;
-import java.io.Console;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -121,10 +120,10 @@ public final class SimulationRunner {
         return time == null || System.nanoTime() - startNanos < time.toNanos();
     }
 
+    @SuppressWarnings("SystemConsoleNull") // since JDK 25, it is null again without a terminal
     private void showProgress(SeedRun.Summary soFar) {
         long now = System.nanoTime();
-        Console console = System.console();
-        if (console == null || !console.isTerminal() || now - lastProgressNanos < PROGRESS_NANOS) {
+        if (System.console() == null || now - lastProgressNanos < PROGRESS_NANOS) {
             return;
         }
         lastProgressNanos = now;
