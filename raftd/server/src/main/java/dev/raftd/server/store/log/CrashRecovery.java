@@ -15,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -113,18 +112,17 @@ public final class CrashRecovery {
     }
 
     private void removeUnusedSegments() throws IOException {
-        requireNothingStored(wal, dir.snapshots(), dir.identity());
+        requireNothingStored(wal, dir.snapshots());
         for (SegmentFile segment : LogScan.segmentFiles(wal)) {
             wal.delete(segment.name());
         }
     }
 
-    /// Checks a directory without an identity.
+    /// Checks a directory without an identity. An interrupted creation may have used any identity.
     ///
-    /// @param identity the expected owner, null to accept any
     /// @throws StorageException CORRUPT if it is neither new nor the result of an interrupted creation
-    static void requireNothingStored(Disk wal, Disk snapshots, @Nullable Identity identity) throws IOException {
-        if (containsSnapshot(snapshots) || containsLog(wal, identity)) {
+    static void requireNothingStored(Disk wal, Disk snapshots) throws IOException {
+        if (containsSnapshot(snapshots) || containsLog(wal)) {
             throw StorageException.corrupt(new Damage(wal.path(""), 0, 1, Damage.UNKNOWN),
                     "the directory contains a log or a snapshot, but the file 'identity' is missing");
         }
@@ -134,14 +132,14 @@ public final class CrashRecovery {
         return DiskIo.listIfExists(snapshots).stream().anyMatch(f -> f.name().endsWith(SnapshotFormat.SUFFIX));
     }
 
-    private static boolean containsLog(Disk wal, @Nullable Identity identity) throws IOException {
+    private static boolean containsLog(Disk wal) throws IOException {
         List<SegmentFile> segments = DiskIo.listIfExists(wal).isEmpty() ? List.of() : LogScan.segmentFiles(wal);
         if (segments.isEmpty()) {
             return false;
         }
         LogScan scan = new LogScan(wal, Disk.OpenMode.READ, new StableLog(0));
         try {
-            SegmentEnd tail = scan.run(segments, identity);
+            SegmentEnd tail = scan.run(segments, null);
             return tail.segment().sequence() > 1 || tail.end().offset() > SegmentFormat.HEADER_BYTES;
         } finally {
             scan.close();

@@ -170,7 +170,7 @@ public final class DataDir implements AutoCloseable {
     /// @throws StorageException CORRUPT (it has data, but the identity is missing), NOT_WRITABLE (unreadable), IO
     public static void requireNothingStored(Disk root) {
         try {
-            CrashRecovery.requireNothingStored(root.directory(WAL), root.directory(SNAPSHOTS), null);
+            CrashRecovery.requireNothingStored(root.directory(WAL), root.directory(SNAPSHOTS));
         } catch (IOException e) {
             throw StorageException.of(e, "cannot read " + root.path(""));
         }

@@ -129,6 +129,32 @@ class DataDirTest {
                 .isEqualTo(StorageFault.CORRUPT);
     }
 
+    /// Self-repair may get another id after a crash.
+    @Test
+    void aCreationThatEndedBeforeTheIdentityCanBeRepeatedWithAnotherOne() throws Exception {
+        StorageNode.open(disk, CONFIG).close();
+        disk.delete("identity");
+        Identity other = new Identity(2, 0xbad);
+        try (DataDir dir = DataDir.open(disk, other)) {
+            CrashRecovery.open(dir, CONFIG).log().close();
+        }
+        assertThat(DataDir.identityOf(disk)).isEqualTo(other);
+    }
+
+    @Test
+    void aLogWithoutItsIdentityIsRefusedToAnotherOneToo() throws Exception {
+        StorageNode node = StorageNode.open(disk, CONFIG);
+        node.log().append(new HardState(3, 1, 0), List.of());
+        node.log().sync();
+        node.close();
+        disk.delete("identity");
+        try (DataDir dir = DataDir.open(disk, new Identity(2, 0xbad))) {
+            assertThat(catchThrowableOfType(StorageException.class, () -> CrashRecovery.open(dir, CONFIG)))
+                    .hasMessageContaining("the file 'identity' is missing");
+        }
+        assertThat(disk.contents()).containsKey("wal/0000000000000001.wal");
+    }
+
     @Test
     void theRemovalMarkSurvivesACrash() {
         Disk disk = SimDisks.fresh();
