@@ -36,6 +36,6 @@ class BackupSimulationTest {
     @Tag("full")
     @Tag("gate")
     void aStoreThatRecursAfterARollbackHasANewAge() {
-        assertThat(BackupSimulation.run(86).violation()).isNull();
+        assertThat(BackupSimulation.run(361).violation()).isNull();
     }
 }

@@ -11,7 +11,7 @@ import java.util.function.LongUnaryOperator;
 ///
 /// Only the leader that commits an entry knows the time. For any other member, the entry was committed before the member learned of it, and
 /// after the leader last sent entries with a lower commit index. That message is assumed to be at most two heartbeats old, unless the
-/// member has recently been stalled or cut off.
+/// member has only just begun to hear that leader, or to hear it again.
 final class CommitClock {
     private static final int DELAY_HEARTBEATS = 2;
 
@@ -19,7 +19,8 @@ final class CommitClock {
     private final ReplicaConfig.ReplicaTiming timing;
     private final LongUnaryOperator termAt;
     private long commit;
-    private long lastReadyMillis;
+    private long lastHeardMillis;
+    private long lastHeardTerm;
     /// Until then, messages may come from a backlog.
     private long backlogEndMillis;
     /// At this time, the leader of this term had committed nothing after `commit`.
@@ -36,15 +37,19 @@ final class CommitClock {
 
     /// Call it before the Ready's messages are sent, so that no client is answered before the time of its entry.
     ///
-    /// @param lastAppended the last entry that the Ready appends, 0 for none
-    void ready(BasicStatus status, long lastAppended) {
+    /// @param lastAppended   the last entry that the Ready appends, 0 for none
+    /// @param hasHeardLeader whether the Ready follows from a message of another member that leads
+    void ready(BasicStatus status, long lastAppended, boolean hasHeardLeader) {
         long now = timing.clock().millis();
         long delayMillis = DELAY_HEARTBEATS * timing.tickMillis();
         boolean leads = status.state() == StateType.LEADER;
-        if (now - lastReadyMillis > delayMillis) {
-            backlogEndMillis = now + timing.electionTicks() * timing.tickMillis();
+        if (hasHeardLeader) {
+            if (now - lastHeardMillis > delayMillis || status.term() != lastHeardTerm) {
+                backlogEndMillis = now + timing.electionTicks() * timing.tickMillis();
+            }
+            lastHeardMillis = now;
+            lastHeardTerm = status.term();
         }
-        lastReadyMillis = now;
         if (status.commit() > commit) {
             long term = termAt.applyAsLong(commit + 1);
             long earliest = leads && term == status.term() ? now : term <= uncommittedTerm ? uncommittedMillis : 0;

@@ -127,7 +127,7 @@ final class ReadyProcessor implements ReadyHandler {
         measureCommits(ready);
         observeLog(ready);
         for (CommitClock commitClock : loop.commitClocks) {
-            commitClock.ready(raft.basicStatus(), ready.entries().isEmpty() ? 0 : ready.entries().getLast().index());
+            commitClock.ready(raft.basicStatus(), ready.entries().isEmpty() ? 0 : ready.entries().getLast().index(), hasHeardLeader(ready));
         }
         List<Message> toApply;
         try (WakeUpBatch _ = WakeUpBatch.open()) {
@@ -144,6 +144,11 @@ final class ReadyProcessor implements ReadyHandler {
             ready.readStates().forEach(read -> reads.answered(read, state.view().store().appliedIndex()));
         }
         return done;
+    }
+
+    private boolean hasHeardLeader(Ready ready) {
+        return !state.view().leads()
+                && (!ready.entries().isEmpty() || ready.messages().stream().anyMatch(m -> m.type() == MessageType.MSG_HEARTBEAT_RESP));
     }
 
     private void observeLog(Ready ready) {
