@@ -22,6 +22,7 @@ final class UncaughtTest {
     private final Thread.UncaughtExceptionHandler former = Thread.getDefaultUncaughtExceptionHandler();
     private final CompletableFuture<Throwable> halted = new CompletableFuture<>();
     private final InvariantError broken = new InvariantError("thrown by the test");
+    private volatile Thread halting = Thread.currentThread();
 
     private void fail() {
         throw broken;
@@ -29,11 +30,18 @@ final class UncaughtTest {
 
     @BeforeEach
     void install() {
-        Uncaught.install(halted::complete);
+        Uncaught.install(failure -> {
+            halting = Thread.currentThread();
+            halted.complete(failure);
+        });
     }
 
+    /// The halt of this test returns, so its thread may report again. The former handler may be that of a member, which ends the JVM.
     @AfterEach
-    void uninstall() {
+    void uninstall() throws InterruptedException {
+        if (!halting.equals(Thread.currentThread())) {
+            halting.join();
+        }
         Thread.setDefaultUncaughtExceptionHandler(former);
     }
 
