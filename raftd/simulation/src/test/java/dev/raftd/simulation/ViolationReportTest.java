@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.InvariantError;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
-import dev.raftd.simulation.clients.Workload;
+import dev.raftd.simulation.clients.SimClients;
 import dev.raftd.simulation.deployment.Deployment;
 import dev.raftd.simulation.scenarios.BareDaemon;
 import dev.raftd.simulation.world.BrokenInvariant;
@@ -24,7 +24,7 @@ final class ViolationReportTest {
     @Test
     void theReportShowsTheNamedMembersAndEndsWithTheRuleAndTheSeed() {
         World world = new World(1, SimOptions.DEFAULT.withTrace(true));
-        Workload workload = new Workload(world);
+        SimClients workload = new SimClients(world);
         BareDaemon.addFounders(workload, LongStream.of(1, 2, 12)).forEach(node -> node.startAfter(1_000));
         world.events.run(5 * RunParameters.SECOND, () -> true);
         world.node(12).kill();

@@ -51,7 +51,7 @@ public final class SimClient {
         }
     }
 
-    private final Workload workload;
+    private final SimClients workload;
     private final World world;
     private final int id;
     private final SeededRandom random;
@@ -63,7 +63,7 @@ public final class SimClient {
     private boolean retired;
     private int pendingRequests;
 
-    public SimClient(Workload workload, int id) {
+    public SimClient(SimClients workload, int id) {
         this.workload = workload;
         world = workload.world;
         this.id = id;

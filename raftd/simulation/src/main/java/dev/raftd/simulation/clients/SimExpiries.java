@@ -26,13 +26,13 @@ public final class SimExpiries {
     /// Less than the shortest election timeout, which is five ticks.
     private static final int CUT_TICKS = 4;
 
-    private final Workload workload;
+    private final SimClients workload;
     private final World world;
     private final SimProcess leader;
     private final boolean grantsAgain;
     private boolean over;
 
-    public SimExpiries(Workload workload, SimProcess leader) {
+    public SimExpiries(SimClients workload, SimProcess leader) {
         this.workload = workload;
         world = workload.world;
         this.leader = leader;

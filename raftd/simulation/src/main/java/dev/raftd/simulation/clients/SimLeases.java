@@ -19,7 +19,7 @@ import dev.raftd.server.store.kv.Requester;
 import dev.raftd.server.store.kv.StoreView;
 import dev.raftd.server.store.kv.TimelineCommand;
 import dev.raftd.server.store.kv.Write;
-import dev.raftd.simulation.rules.ClientRules;
+import dev.raftd.simulation.rules.ResponseRules;
 import dev.raftd.simulation.rules.Rules;
 import dev.raftd.simulation.world.Rule;
 import dev.raftd.simulation.world.RunParameters;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Clients that own leases. Checks that a lease expires only after its time to live has passed without a renewal, that it always
 /// expires eventually, and that it never lives again once a renewal has reported it gone.
-public final class SimLeases implements ClientRules {
+public final class SimLeases implements ResponseRules {
     static final KeyRange KEYS = KeyRange.prefix(Bytes.utf8("leased/"));
     private static final int LEASES = 3;
     private static final int KEY_COUNT = 10;

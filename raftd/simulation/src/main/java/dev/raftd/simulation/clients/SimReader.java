@@ -20,12 +20,12 @@ public final class SimReader {
     /// The first process id under which the reader's writes are recorded. It is higher than any client's id.
     private static final long PROCESS_ID_MIN = 1L << 40;
 
-    private final Workload workload;
+    private final SimClients workload;
     private final World world;
     private final SeededRandom random;
     private int writes;
 
-    public SimReader(Workload workload) {
+    public SimReader(SimClients workload) {
         this.workload = workload;
         world = workload.world;
         random = world.random.fork("reader");

@@ -12,7 +12,7 @@ import dev.raftd.server.store.kv.Requester;
 import dev.raftd.server.store.kv.StoreView;
 import dev.raftd.server.store.kv.Write;
 import dev.raftd.server.store.kv.WriteResult;
-import dev.raftd.simulation.rules.ClientRules;
+import dev.raftd.simulation.rules.ResponseRules;
 import dev.raftd.simulation.rules.Rules;
 import dev.raftd.simulation.world.Rule;
 import dev.raftd.simulation.world.RunParameters;
@@ -27,7 +27,7 @@ import java.util.List;
 /// is answered.
 ///
 /// It uses separate keys, so the other clients' histories are not affected. [#check] verifies the invariants.
-final class SimTransactions implements ClientRules {
+final class SimTransactions implements ResponseRules {
     /// All keys that its transactions change.
     static final KeyRange KEYS = KeyRange.prefix(Bytes.utf8("txn/"));
     private static final Bytes ACCOUNTS = Bytes.utf8("txn/account");

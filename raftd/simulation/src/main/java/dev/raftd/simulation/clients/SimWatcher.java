@@ -24,7 +24,7 @@ public final class SimWatcher {
     /// Some connections start up to this many revisions before the last one received.
     private static final int REPEATED_REVISIONS = 30;
 
-    private final Workload workload;
+    private final SimClients workload;
     private final World world;
     private final SeededRandom random;
     private final KeyRange keys;
@@ -32,7 +32,7 @@ public final class SimWatcher {
     private long nextRevision;
     private @Nullable Connection connection;
 
-    public SimWatcher(Workload workload, int number) {
+    public SimWatcher(SimClients workload, int number) {
         this.workload = workload;
         world = workload.world;
         random = world.random.fork("watcher", number);

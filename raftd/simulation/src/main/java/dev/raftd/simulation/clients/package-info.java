@@ -1,6 +1,6 @@
 /// The clients of the main scenario, which write, read, watch, hold leases and change users, and check their answers.
 ///
-/// A [Workload] joins them with the rules. Each client has its own random numbers.
+/// [SimClients] joins them with the rules. Each client has its own random numbers.
 ///
 /// Threads: confined to the thread of the simulation.
 @NullMarked

@@ -36,7 +36,7 @@ public final class LogRules {
 
     private final World world;
     private final StoreRules stores;
-    private final List<ClientRules> clients;
+    private final List<ResponseRules> clients;
 
     private final Map<SimProcess, ObservedProcess> processes = new HashMap<>();
     /// Each member's durable log, up to the last acknowledged entry.
@@ -48,7 +48,7 @@ public final class LogRules {
     /// The last index that the leader of each term committed.
     private final TreeMap<Long, Long> commitsByTerm = new TreeMap<>(Map.of(0L, 0L));
 
-    LogRules(World world, ObservedLog committed, StoreRules stores, List<ClientRules> clients) {
+    LogRules(World world, ObservedLog committed, StoreRules stores, List<ResponseRules> clients) {
         this.committed = committed;
         this.stores = stores;
         this.clients = clients;

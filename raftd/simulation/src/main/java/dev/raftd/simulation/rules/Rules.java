@@ -19,7 +19,7 @@ public final class Rules implements Observer {
     final DurabilityRules durability;
     public final StoreRules stores;
     public final ClientRecords records;
-    public final List<ClientRules> clients = new ArrayList<>();
+    public final List<ResponseRules> clients = new ArrayList<>();
     /// Sees the turns and the sent messages, while one more check runs.
     public Observer probe = Observer.NONE;
     private final ElectionRules elections;

@@ -43,7 +43,7 @@ public final class StoreRules {
     private final World world;
     private final ObservedLog committed;
     private final ClientRecords records;
-    private final List<ClientRules> clients;
+    private final List<ResponseRules> clients;
     private final KvStore model = new KvStore();
     private final StateMachine machine = new StateMachine(model, ConfState.EMPTY, null);
     private final ExpectedStore expected;
@@ -60,7 +60,7 @@ public final class StoreRules {
     private final Set<Long> requestedCompactions = new HashSet<>();
     private long acknowledged;
 
-    StoreRules(World world, ObservedLog committed, ClientRecords records, List<ClientRules> clients) {
+    StoreRules(World world, ObservedLog committed, ClientRecords records, List<ResponseRules> clients) {
         this.committed = committed;
         this.records = records;
         this.clients = clients;

@@ -8,7 +8,7 @@ import dev.raftd.server.store.log.CrashRecovery;
 import dev.raftd.server.store.log.DataDir;
 import dev.raftd.server.store.log.Identity;
 import dev.raftd.simulation.clients.SimReader;
-import dev.raftd.simulation.clients.Workload;
+import dev.raftd.simulation.clients.SimClients;
 import dev.raftd.simulation.faults.Nemesis;
 import dev.raftd.simulation.rules.Rules;
 import dev.raftd.simulation.world.SimDaemon;
@@ -25,7 +25,7 @@ public final class BareDaemon extends SimDaemon {
     private static final long CLUSTER = 42;
 
     /// The options of a machine's processes.
-    record Options(Workload workload, Bootstrap bootstrap) implements SimDaemon.Program {
+    record Options(SimClients workload, Bootstrap bootstrap) implements SimDaemon.Program {
         @Override
         public SimDaemon launch(SimProcess process) {
             return new BareDaemon(process, this);
@@ -44,14 +44,14 @@ public final class BareDaemon extends SimDaemon {
     }
 
     /// Adds the machines of a new cluster, without starting them.
-    public static List<SimNode> addFounders(Workload workload, LongStream ids) {
+    public static List<SimNode> addFounders(SimClients workload, LongStream ids) {
         TreeMap<Long, String> founders = new TreeMap<>();
         ids.forEach(id -> founders.put(id, url(id)));
         return founders.keySet().stream().map(id -> add(workload, id, Bootstrap.founding(founders))).toList();
     }
 
     /// A nemesis that can also add members.
-    static Nemesis nemesis(Workload workload) {
+    static Nemesis nemesis(SimClients workload) {
         return new Nemesis(workload.world, new SimReader(workload)::read, peerUrls -> {
             long id = workload.world.nodes.lastKey() + 1;
             Map<Long, String> urls = new TreeMap<>(peerUrls);
@@ -60,7 +60,7 @@ public final class BareDaemon extends SimDaemon {
         });
     }
 
-    private static SimNode add(Workload workload, long id, Bootstrap bootstrap) {
+    private static SimNode add(SimClients workload, long id, Bootstrap bootstrap) {
         SimNode node = new SimNode(workload.world, id, "member " + id, url(id), new Options(workload, bootstrap));
         workload.world.nodes.put(id, node);
         return node;

@@ -8,7 +8,7 @@ import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.StoreView;
 import dev.raftd.server.store.kv.Write;
-import dev.raftd.simulation.clients.Workload;
+import dev.raftd.simulation.clients.SimClients;
 import dev.raftd.simulation.world.Observer;
 import dev.raftd.simulation.world.Rule;
 import dev.raftd.simulation.world.RunParameters;
@@ -41,7 +41,7 @@ final class CatchUpCheck implements Observer {
     /// Limits the cost of a run. The follower is slow only for as long as the reads last.
     private static final int READS_MAX = 400;
 
-    private final Workload workload;
+    private final SimClients workload;
     private final World world;
     private final SimProcess leader;
     private final SimNode follower;
@@ -58,7 +58,7 @@ final class CatchUpCheck implements Observer {
     private int readsLeft = READS_MAX;
 
     /// @param follower has the whole log, and is not needed for a quorum
-    CatchUpCheck(Workload workload, SimProcess leader, SimNode follower) {
+    CatchUpCheck(SimClients workload, SimProcess leader, SimNode follower) {
         this.workload = workload;
         world = workload.world;
         this.leader = leader;

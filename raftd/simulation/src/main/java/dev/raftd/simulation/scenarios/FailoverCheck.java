@@ -10,7 +10,7 @@ import dev.raftd.server.store.kv.KeyRange;
 import dev.raftd.server.store.kv.Operation;
 import dev.raftd.server.store.kv.RangeQuery;
 import dev.raftd.server.store.kv.Write;
-import dev.raftd.simulation.clients.Workload;
+import dev.raftd.simulation.clients.SimClients;
 import dev.raftd.simulation.world.FaultKind;
 import dev.raftd.simulation.world.Rule;
 import dev.raftd.simulation.world.RunParameters;
@@ -51,7 +51,7 @@ final class FailoverCheck {
         SILENCE
     }
 
-    private final Workload workload;
+    private final SimClients workload;
     private final World world;
     private final SeededRandom random;
     private final SimProcess leader;
@@ -60,7 +60,7 @@ final class FailoverCheck {
     private final long tickNanos;
 
     /// @param members the healthy members
-    FailoverCheck(Workload workload, SimProcess leader, List<SimProcess> members) {
+    FailoverCheck(SimClients workload, SimProcess leader, List<SimProcess> members) {
         this.workload = workload;
         world = workload.world;
         this.leader = leader;

@@ -17,7 +17,7 @@ import dev.raftd.simulation.check.OperationRequest;
 import dev.raftd.simulation.clients.SimClient;
 import dev.raftd.simulation.clients.SimExpiries;
 import dev.raftd.simulation.clients.SimWatcher;
-import dev.raftd.simulation.clients.Workload;
+import dev.raftd.simulation.clients.SimClients;
 import dev.raftd.simulation.faults.Nemesis;
 import dev.raftd.simulation.rules.Quorums;
 import dev.raftd.simulation.world.FaultKind;
@@ -46,7 +46,7 @@ final class RecoveryPhase {
     /// The longest TTL among the leases that expire during a run, measured on the slowest clock.
     private static final long LEASE_NANOS_MAX = 4_000_000_000L;
 
-    private final Workload workload;
+    private final SimClients workload;
     private final World world;
     private final Nemesis nemesis;
     private final List<SimClient> clients;
@@ -54,7 +54,7 @@ final class RecoveryPhase {
     private final SeededRandom random;
     private int probes;
 
-    RecoveryPhase(Workload workload, Nemesis nemesis, List<SimClient> clients, List<SimWatcher> watchers) {
+    RecoveryPhase(SimClients workload, Nemesis nemesis, List<SimClient> clients, List<SimWatcher> watchers) {
         this.workload = workload;
         world = workload.world;
         this.nemesis = nemesis;

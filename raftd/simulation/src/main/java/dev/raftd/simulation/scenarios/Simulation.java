@@ -3,7 +3,7 @@ package dev.raftd.simulation.scenarios;
 import dev.raftd.simulation.clients.SimClient;
 import dev.raftd.simulation.clients.SimReader;
 import dev.raftd.simulation.clients.SimWatcher;
-import dev.raftd.simulation.clients.Workload;
+import dev.raftd.simulation.clients.SimClients;
 import dev.raftd.simulation.faults.Nemesis;
 import dev.raftd.simulation.rules.AssemblyCheck;
 import dev.raftd.simulation.rules.FinalChecks;
@@ -20,14 +20,14 @@ public final class Simulation {
     private static final int WATCHERS = 2;
 
     private final World world;
-    private final Workload workload;
+    private final SimClients workload;
     private final Nemesis nemesis;
     private final List<SimClient> clients = new ArrayList<>();
     private final List<SimWatcher> watchers = new ArrayList<>();
 
     private Simulation(long seed, SimOptions options) {
         world = new World(seed, options);
-        workload = new Workload(world);
+        workload = new SimClients(world);
         nemesis = BareDaemon.nemesis(workload);
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.server.store.kv.KeyWrite;
-import dev.raftd.simulation.clients.Workload;
+import dev.raftd.simulation.clients.SimClients;
 import dev.raftd.simulation.world.RunParameters;
 import dev.raftd.simulation.world.SeededRandom;
 import dev.raftd.simulation.world.SimOptions;
@@ -23,12 +23,12 @@ public final class IdleWorlds {
         World world = new World(seed, SimOptions.DEFAULT.withFocus(Set.of("RESET")));
         world.endFaults();
         SeededRandom random = world.random.fork("starts");
-        BareDaemon.addFounders(new Workload(world), LongStream.rangeClosed(1, members))
+        BareDaemon.addFounders(new SimClients(world), LongStream.rangeClosed(1, members))
                 .forEach(node -> node.startAfter(random.between(1, world.parameters.tickMillis() * RunParameters.MILLIS)));
         return world;
     }
 
-    static Workload workload(World world) {
+    static SimClients workload(World world) {
         return ((BareDaemon.Options) world.node(1).program()).workload();
     }
 

@@ -7,7 +7,7 @@ import dev.raftd.api.WriteResponse;
 import dev.raftd.raft.StateType;
 import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.store.kv.KeyWrite;
-import dev.raftd.simulation.clients.Workload;
+import dev.raftd.simulation.clients.SimClients;
 import dev.raftd.simulation.disk.SimDisk;
 import dev.raftd.simulation.faults.Nemesis;
 import dev.raftd.simulation.rules.ObservedLog;
@@ -62,7 +62,7 @@ class RulesTest {
     @Test
     void aPeriodicMomentOfLagIsNoLastingProblem() {
         World world = new World(1, SimOptions.DEFAULT);
-        RecoveryPhase phase = new RecoveryPhase(new Workload(world), new Nemesis(world), List.of(), List.of());
+        RecoveryPhase phase = new RecoveryPhase(new SimClients(world), new Nemesis(world), List.of(), List.of());
         long election = world.parameters.electionNanos();
         assertThat(phase.await(() -> world.events.nowNanos() % election < election / 10 ? "behind" : "")).isEmpty();
 
@@ -90,7 +90,7 @@ class RulesTest {
     @Test
     void aLongBacklogGetsMoreTimeOnlyWhileItShrinks() {
         World world = new World(1, SimOptions.DEFAULT);
-        RecoveryPhase phase = new RecoveryPhase(new Workload(world), new Nemesis(world), List.of(), List.of());
+        RecoveryPhase phase = new RecoveryPhase(new SimClients(world), new Nemesis(world), List.of(), List.of());
         long election = world.parameters.electionNanos();
         LongSupplier shrinking = () -> (200 * election - world.events.nowNanos()) / world.parameters.appendNanos();
         assertThat(phase.awaitWhileCatchingUp(shrinking, () -> shrinking.getAsLong() > 0 ? "behind" : "")).isEmpty();

@@ -5,7 +5,7 @@ import dev.raftd.simulation.world.World;
 import java.util.List;
 
 /// The clients of the main scenario that exist once, and the rules to which all clients report.
-public final class Workload {
+public final class SimClients {
     public final World world;
     public final Rules rules;
     public final SimUsers users;
@@ -14,7 +14,7 @@ public final class Workload {
     public final SimValues values;
 
     /// Also makes the rules observe the world.
-    public Workload(World world) {
+    public SimClients(World world) {
         this.world = world;
         rules = new Rules(world);
         users = new SimUsers(world, rules);

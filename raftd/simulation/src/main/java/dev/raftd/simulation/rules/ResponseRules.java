@@ -6,7 +6,7 @@ import dev.raftd.server.store.kv.StoreView;
 import dev.raftd.simulation.world.SimProcess;
 
 /// The invariants of one kind of client.
-public interface ClientRules {
+public interface ResponseRules {
     /// Called when a leader appends an entry.
     default void proposed(SimProcess leader, Entry e) {}
 
