@@ -22,7 +22,6 @@ final class UncaughtTest {
     private final Thread.UncaughtExceptionHandler former = Thread.getDefaultUncaughtExceptionHandler();
     private final CompletableFuture<Throwable> halted = new CompletableFuture<>();
     private final InvariantError broken = new InvariantError("thrown by the test");
-    private volatile Thread halting = Thread.currentThread();
 
     private void fail() {
         throw broken;
@@ -30,18 +29,11 @@ final class UncaughtTest {
 
     @BeforeEach
     void install() {
-        Uncaught.install(failure -> {
-            halting = Thread.currentThread();
-            halted.complete(failure);
-        });
+        Uncaught.install(halted::complete);
     }
 
-    /// The halt of this test returns, so its thread may report again. The former handler may be that of a member, which ends the JVM.
     @AfterEach
-    void uninstall() throws InterruptedException {
-        if (!halting.equals(Thread.currentThread())) {
-            halting.join();
-        }
+    void uninstall() {
         Thread.setDefaultUncaughtExceptionHandler(former);
     }
 

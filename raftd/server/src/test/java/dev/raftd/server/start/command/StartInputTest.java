@@ -43,9 +43,16 @@ class StartInputTest {
                 List.of("start", "--id", "1", "--data-dir", dataDir.toString(), "--listen-peer", TestPorts.reserveUrl(),
                         "--listen-client", TestPorts.reserveUrl()));
         args.addAll(List.of(more));
-        int status = line.execute(args.toArray(String[]::new));
-        assertThat(error.toString().lines()).as(error.toString()).hasSize(1);
-        return new FailedStart(status, error.toString());
+        Thread.UncaughtExceptionHandler former = Thread.getDefaultUncaughtExceptionHandler();
+        try {
+            int status = line.execute(args.toArray(String[]::new));
+            assertThat(error.toString().lines()).as(error.toString()).hasSize(1);
+            return new FailedStart(status, error.toString());
+        } finally {
+            // a start installs handlers that end the JVM, in which other tests follow
+            Thread.setDefaultUncaughtExceptionHandler(former);
+            Thread.currentThread().setUncaughtExceptionHandler(null);
+        }
     }
 
     private Path create(Identity identity) {
