@@ -54,17 +54,25 @@ final class BoundedSslHandler extends SslHandler {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) throws Exception {
         super.handlerAdded(ctx);
-        handshakeFuture().addListener(_ -> hasProduced = true);
+        handshakeFuture().addListener(_ -> {
+            hasProduced = true;
+            // A rejected client cannot read the alert until LingeringClose has taken its request.
+            resume(ctx);
+        });
     }
 
-    /// A client may send its first request while its certificate is being checked. That input stays in the socket; the base class calls
-    /// this method again after the check.
-    @Override
-    public void channelRead(ChannelHandlerContext ctx, Object data) throws Exception {
+    private void resume(ChannelHandlerContext ctx) {
         if (isPaused) {
             isPaused = false;
             ctx.channel().config().setAutoRead(true);
         }
+    }
+
+    /// A client may send its first request while its certificate is being checked. That input stays in the socket. The base class calls
+    /// this method again after the check, but only if the check has passed.
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object data) throws Exception {
+        resume(ctx);
         super.channelRead(ctx, data);
         if (!handshakeFuture().isDone() && actualReadableBytes() > RECORD_BYTES_MAX) {
             isPaused = true;
