@@ -192,6 +192,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         if (exchange != null) {
             exchange.disconnected();
         }
+        // unread input would turn the close into a reset, which can destroy the last response
+        channel().config().setAutoRead(true);
     }
 
     private void enter(ClientConnectionState next) {
@@ -499,7 +501,6 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         if (closes) {
             enterClosing();
             future.addListener(f -> out().linger());
-            channel().config().setAutoRead(true);
         } else if (!isClosing()) {
             enter(ClientConnectionState.HEAD);
             processBufferedInput();
