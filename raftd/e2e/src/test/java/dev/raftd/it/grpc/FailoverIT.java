@@ -177,6 +177,10 @@ final class FailoverIT {
 
     private void endLeaderUnderLoad(List<Member> used, Call end) throws Exception {
         awaitFirstMemberLeads();
+        // a member fails its health check until it has published its URLs
+        for (Member member : used) {
+            await("member " + member.id + " to be ready", () -> member.output().contains("ready to serve client requests"));
+        }
         used.forEach(member -> clients.add(EtcdClient.requiringLeader("member " + member.id, member.clientPort())));
         clients.getFirst().call(Method.GRANT, EtcdApi.LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(60).build(),
                 EtcdApi.LeaseGrantResponse.class);
