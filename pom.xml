@@ -95,6 +95,7 @@
     <!-- jackson-annotations has no patch number -->
     <jackson.release>2.23</jackson.release>
     <jackson.version>${jackson.release}.1</jackson.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <jdeb.version>1.15</jdeb.version>
     <jib.version>0.28.1</jib.version>
     <jline.version>4.7.1</jline.version>
@@ -136,6 +137,7 @@
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.squareup.okhttp3</groupId><artifactId>okhttp-jvm</artifactId><version>${okhttp.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
+      <dependency><groupId>io.github.java-diff-utils</groupId><artifactId>java-diff-utils</artifactId><version>${java-diff-utils.version}</version></dependency>
       <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-proto</artifactId><version>${kubernetes-proto.version}</version></dependency>
       <dependency>
         <groupId>io.minio</groupId><artifactId>minio</artifactId><version>${minio.version}</version>
