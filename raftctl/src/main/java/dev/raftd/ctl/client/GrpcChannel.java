@@ -31,8 +31,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One HTTP/2 connection for unary gRPC calls. Confined to its event loop.
-///
-/// It uses Netty, because OkHttp needs several times as much CPU time per call as the cluster under test.
 final class GrpcChannel {
     private static final int CONNECT_MILLIS_MAX = 2_000;
     private static final int WINDOW_BYTES = 4 << 20;

@@ -15,6 +15,9 @@
 ///
 /// This package never prints, chooses exit statuses, follows redirects or uses a proxy.
 ///
+/// [GrpcCalls] serves only `bench --grpc`, and writes its frames with Netty. grpc-java needs about twice the CPU time for a call, and
+/// OkHttp several times as much. That is more than a member needs for a read, so the benchmark would measure its own client.
+///
 /// Threads: [MemberConnections] and [Cluster] are thread-safe; a request blocks its thread.
 @NullMarked
 package dev.raftd.ctl.client;

@@ -11,7 +11,9 @@
 ///
 /// ## Decisions
 ///
-/// - *OkHttp instead of Netty.* A watch and a few polls need no event loop, and a blocking read is the back-pressure on the source.
+/// - *OkHttp instead of grpc-java.* grpc-java holds a message in memory until it is complete, and etcd sends up to 2 GiB of events in one.
+///   A backlog of 300 MiB exhausts it on a heap of 256 MiB. etcd's fragments avoid that, but etcd needs seconds for each fragment of
+///   small events. With OkHttp, [WatchCall] reads a message in pieces, and a blocking read is the back-pressure on the source.
 /// - *No pings.* etcd closes a connection that pings often. The copy notices a dead watch when the source's revision passes it.
 @NullMarked
 package dev.raftd.server.protocol.source;
