@@ -56,6 +56,18 @@ final class RotatingLogTest {
         try (InputStream in = new GZIPInputStream(Files.newInputStream(dir.resolve("a-2026-01-10T03-04-05.001.log.gz")))) {
             assertThat(in).hasContent("222");
         }
+        assertThat(Files.getPosixFilePermissions(dir.resolve("a-2026-01-10T03-04-05.001.log.gz")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    @Test
+    void aNameIsNotAPattern() throws IOException {
+        String stem = "100%d (a\\b)";
+        try (RotatingLog log = new RotatingLog(dir.resolve(stem + ".log"), new RotatingLog.Rotation(4, 0, 1, false, CLOCK),
+                Runnable::run)) {
+            write(log, "111", "222", "333");
+        }
+        assertThat(dir.toFile().list()).containsOnly(stem + ".log", stem + "-2026-01-10T03-04-05.001.log");
     }
 
     @Test
