@@ -66,10 +66,8 @@ final class ClientsEndpoint {
             throw new BadRequestException(ErrorCode.KEY_EMPTY, "parameter key is missing");
         }
         long before = query.number(BEFORE, Long.MAX_VALUE, 1);
-        // a member of 0.6.0 rejects the parameter, but can add to the first page
-        String target = Paths.AUTHORS + "?key=" + query.text(KEY) + (before == Long.MAX_VALUE ? "" : "&" + BEFORE + "=" + before);
         gate.workload().authors(exchange.caller(), key, before,
-                merged(exchange, query, target, peerAuthors, ClientsEndpoint::newest, authorsWriter));
+                merged(exchange, query, request.target(), peerAuthors, ClientsEndpoint::newest, authorsWriter));
     }
 
     private static ChangeAuthors newest(List<ChangeAuthors> parts, List<Long> missing) {

@@ -15,7 +15,6 @@ import dev.raftd.server.protocol.http.Exchange;
 import dev.raftd.server.protocol.http.JsonBodies;
 import dev.raftd.server.protocol.http.Route;
 import dev.raftd.server.store.kv.StoreAlarm;
-import io.netty.handler.codec.http.QueryStringDecoder;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.ByteArrayOutputStream;
@@ -96,7 +95,8 @@ final class HealthEndpoint {
     }
 
     void health(ClientRequest request, Exchange exchange) throws BadRequestException {
-        Map<String, List<String>> query = query(request);
+        // as in etcd, a parameter can be repeated, and unknown ones are ignored
+        Map<String, List<String>> query = request.parameters();
         boolean serializable = query.getOrDefault("serializable", List.of()).contains("true");
         List<String> excluded = query.getOrDefault(EXCLUDE, List.of());
         Failure reason = gate.notServingReason();
@@ -109,15 +109,6 @@ final class HealthEndpoint {
                     raised -> gate.maintenance().memberAlarms(exchange.caller(), exchange.reply(
                             own -> respond(exchange, activeAlarm(own, raised, excluded)))),
                     fault -> respond(exchange, fault));
-        }
-    }
-
-    /// The parameters of a health check. As in etcd, each can be repeated, and unknown ones are ignored.
-    private static Map<String, List<String>> query(ClientRequest request) throws BadRequestException {
-        try {
-            return new QueryStringDecoder(request.target()).parameters();
-        } catch (IllegalArgumentException e) {
-            throw BadRequestException.invalid("the query is not percent-encoded correctly");
         }
     }
 
@@ -188,7 +179,7 @@ final class HealthEndpoint {
     }
 
     private void probe(List<HealthCheck> checks, ClientRequest request, Exchange exchange) throws BadRequestException {
-        Map<String, List<String>> query = query(request);
+        Map<String, List<String>> query = request.parameters();
         boolean verbose = query.containsKey("verbose");
         probe(exchange.caller(), checks, query.getOrDefault(EXCLUDE, List.of()), new StringBuilder(), false, (report, failed) -> {
             String text = failed ? report : (verbose ? report : "") + "ok\n";

@@ -22,7 +22,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
@@ -38,6 +37,8 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
@@ -266,10 +267,15 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void refuseMalformed(HttpObject message, Throwable cause) {
+        HttpConfig.HeadSizes sizes = server.config().limits().sizes().head();
         if (cause instanceof BadRequestException e) {
             refuse(e);
-        } else if (cause instanceof TooLongFrameException && state == ClientConnectionState.HEAD) {
-            refuse(new BadRequestException(ErrorCode.HEADERS_TOO_LARGE, "the request line and headers are too long"));
+        } else if (cause instanceof TooLongHttpLineException && state == ClientConnectionState.HEAD) {
+            refuse(new BadRequestException(ErrorCode.URI_TOO_LONG,
+                    "the request line is longer than " + sizes.requestLineBytesMax() + " bytes"));
+        } else if (cause instanceof TooLongHttpHeaderException && state == ClientConnectionState.HEAD) {
+            refuse(new BadRequestException(ErrorCode.HEADERS_TOO_LARGE,
+                    "the headers are longer than " + sizes.headersBytesMax() + " bytes"));
         } else {
             refuse(routing.check().explainMalformed(message));
         }

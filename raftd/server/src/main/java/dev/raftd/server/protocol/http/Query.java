@@ -1,28 +1,26 @@
 package dev.raftd.server.protocol.http;
 
 import dev.raftd.api.Bytes;
-import java.util.HashMap;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The query parameters of a request, each of which may occur at most once.
 public final class Query {
-    private final Map<String, String> raw = new HashMap<>();
+    private final Map<String, List<String>> parameters;
 
-    /// @param text the text after the question mark, possibly empty
-    public Query(String text, Set<String> allowed) throws BadRequestException {
-        if (text.isEmpty()) {
-            return;
-        }
-        for (String pair : text.split("&", -1)) {
-            int equals = pair.indexOf('=');
-            String name = equals < 0 ? pair : pair.substring(0, equals);
+    Query(Map<String, List<String>> parameters, Set<String> allowed) throws BadRequestException {
+        this.parameters = parameters;
+        for (Map.Entry<String, List<String>> parameter : parameters.entrySet()) {
+            String name = parameter.getKey();
             if (!allowed.contains(name)) {
                 throw BadRequestException.invalid("unknown parameter " + BadRequestException.quoted(name) + "; this path takes "
                         + (allowed.isEmpty() ? "none" : String.join(", ", allowed.stream().sorted().toList())));
             }
-            if (raw.put(name, equals < 0 ? "" : pair.substring(equals + 1)) != null) {
+            if (parameter.getValue().size() > 1) {
                 throw BadRequestException.invalid("parameter " + name + " occurs more than once");
             }
         }
@@ -30,22 +28,24 @@ public final class Query {
 
     /// Returns null if the parameter is missing.
     @Nullable
-    public Bytes bytes(String name) throws BadRequestException {
-        String text = raw.get(name);
-        return text == null ? null : PercentDecoder.decode(text);
+    public Bytes bytes(String name) {
+        String text = text(name);
+        return text == null ? null : Bytes.of(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /// Returns null if the parameter is missing.
     @Nullable
     public String text(String name) {
-        return raw.get(name);
+        List<String> values = parameters.get(name);
+        return values == null ? null : values.getFirst();
     }
 
     /// A parameter without a value counts as `true`.
     public boolean flag(String name) throws BadRequestException {
-        return switch (raw.getOrDefault(name, "false")) {
+        return switch (text(name)) {
             case "", "true" -> true;
             case "false" -> false;
+            case null -> false;
             default -> throw invalidValue(name, "true or false");
         };
     }
@@ -60,7 +60,7 @@ public final class Query {
     }
 
     public long number(String name, long defaultValue, long min, long max) throws BadRequestException {
-        String text = raw.get(name);
+        String text = text(name);
         if (text == null) {
             return defaultValue;
         }
@@ -77,7 +77,7 @@ public final class Query {
     }
 
     public BadRequestException invalidValue(String name, String expected) {
-        return BadRequestException.invalid("parameter " + name + " is " + BadRequestException.quoted(raw.getOrDefault(name, ""))
-                + "; it must be " + expected);
+        String value = Objects.requireNonNullElse(bytes(name), Bytes.EMPTY).toString();
+        return BadRequestException.invalid("parameter " + name + " is " + BadRequestException.quoted(value) + "; it must be " + expected);
     }
 }

@@ -21,7 +21,6 @@ import dev.raftd.server.protocol.http.BadRequestException;
 import dev.raftd.server.protocol.http.ClientRequest;
 import dev.raftd.server.protocol.http.Exchange;
 import dev.raftd.server.protocol.http.JsonBodies;
-import dev.raftd.server.protocol.http.PercentDecoder;
 import dev.raftd.server.protocol.http.Query;
 import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.store.kv.KeyRange;
@@ -220,7 +219,7 @@ final class KvEndpoint {
     }
 
     private Bytes key(ClientRequest request, String route) throws BadRequestException {
-        Bytes key = PercentDecoder.decode(request.path().substring(route.length() + 1));
+        Bytes key = request.pathAfter(route + "/");
         if (key.isEmpty()) {
             throw new BadRequestException(ErrorCode.KEY_EMPTY, "the key is empty");
         }

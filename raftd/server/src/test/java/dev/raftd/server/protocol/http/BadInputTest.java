@@ -94,10 +94,12 @@ class BadInputTest extends ServerTest {
         all.add(get("65 headers", HOST + "X: y\r\n".repeat(64), 431));
         all.add(get("1000 headers", HOST + "X: y\r\n".repeat(1_000), 431));
         all.add(get("one header of 1 MB", HOST + "X: " + "y".repeat(1 << 20) + "\r\n", 431));
+        all.add(get("one header of 9 kB", HOST + "X: " + "y".repeat(9_000) + "\r\n", 431));
         all.add(get("a header name of 1 MB", HOST + "y".repeat(1 << 20) + ": x\r\n", 431));
         all.add(get("40 kB of headers", HOST + ("X: " + "y".repeat(4_000) + "\r\n").repeat(10), 431));
         all.add(get("folded", HOST + "X: y\r\n z\r\n", 400));
         all.add(get("folded with a tab", HOST + "X: y\r\n\tz\r\n", 400));
+        all.add(put("folded chunked", JSON + "Transfer-Encoding:\r\n chunked\r\n\r\n0\r\n\r\n", 400));
         all.add(get("folded first header", " X: y\r\n" + HOST, 400));
         all.add(get("space before the colon", HOST + "X : y\r\n", 400));
         all.add(get("no colon", HOST + "X\r\n", 400));
@@ -123,6 +125,8 @@ class BadInputTest extends ServerTest {
         all.add(raw("another protocol", "GET /v1/status SPDY/3\r\n" + HOST + "\r\n", 400));
         all.add(raw("no HTTP at all", "hello\r\n\r\n", 400));
         all.add(raw("empty lines", "\r\n\r\n\r\n\r\n", 400));
+        all.add(raw("CR before the method", "\rGET /v1/status HTTP/1.1\r\n" + HOST + "\r\n", 400));
+        all.add(raw("LF before the method", "\nGET /v1/status HTTP/1.1\r\n" + HOST + "\r\n", 400));
         all.add(raw("TLS ClientHello", "\u0016\u0003\u0001\u0002\0\u0001", 400));
         all.add(raw("non-ASCII bytes in the target", "GET /v1/kv/\u00e9 HTTP/1.1\r\n" + HOST + "\r\n", 400));
         all.add(raw("non-ASCII method", "\u00ff\u00fe / HTTP/1.1\r\n" + HOST + "\r\n", 400));
@@ -227,10 +231,11 @@ class BadInputTest extends ServerTest {
                 Arguments.of("GET /v1/kv?limit=0", 400), Arguments.of("GET /v1/kv?page=$", 400),
                 Arguments.of("GET /v1/kv?limit=1001", 400), Arguments.of("GET /v1/log?limit=1001", 400),
                 Arguments.of("GET /v1/ready?last=1001", 400), Arguments.of("GET /v1/kv?limit=-5", 400),
-                Arguments.of("GET /v1/kv?prefix=%z", 400),
+                Arguments.of("GET /v1/kv?prefix=%z", 400), Arguments.of("GET /v1/kv?prefix=%+1", 400), Arguments.of("GET /v1/kv/%-1", 400),
+                Arguments.of("GET /v1/kv?prefix=a&%70refix=b", 400), Arguments.of("GET /v1/kv?limit=1;prefix=a", 400),
                 Arguments.of("GET /v1/log?from=5&to=3", 400), Arguments.of("GET /v1/log?from=x", 400),
                 Arguments.of("GET /v1/log?to=9223372036854775808", 400), Arguments.of("GET /v1/ready?last=0", 400),
-                Arguments.of("GET /v1/status?x", 400), Arguments.of("GET /v1/status?&", 400), Arguments.of("DELETE /v1/members/0", 400),
+                Arguments.of("GET /v1/status?x", 400), Arguments.of("DELETE /v1/members/0", 400),
                 Arguments.of("DELETE /v1/members/-1", 400), Arguments.of("DELETE /v1/members/x", 400),
                 Arguments.of("DELETE /v1/members/", 400),
                 Arguments.of("DELETE /v1/members/9223372036854775808", 400), Arguments.of("POST /v1/members/1/demote", 404),
@@ -298,6 +303,18 @@ class BadInputTest extends ServerTest {
         String upgrade = "GET /health HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: h2c\r\nHTTP2-Settings: x\r\n\r\n";
         assertThat(RawClient.ask(port, upgrade).status()).isEqualTo(200);
         assertThat(ask("GET /metrics?name[]=x").status()).isEqualTo(200);
+    }
+
+    @Test
+    void eachRequestOfAConnectionMayHaveTheLargestHead() throws Exception {
+        String line = "GET /health?" + "x".repeat((16 << 10) - "GET /health? HTTP/1.1".length()) + " HTTP/1.1\r\n";
+        String head = "\r\n" + line + HOST + "X: " + "y".repeat((8 << 10) - 3) + "\r\n" + "X: y\r\n".repeat(62);
+        try (RawClient client = new RawClient(port)) {
+            client.send(head + "\r\n" + head + "\r\n" + head + "X: y\r\n\r\n");
+            assertThat(client.response().status()).isEqualTo(200);
+            assertThat(client.response().status()).isEqualTo(200);
+            assertThat(client.response().body()).contains("more than 64 headers");
+        }
     }
 
     @Test

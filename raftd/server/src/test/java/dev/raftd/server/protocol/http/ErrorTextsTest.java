@@ -88,7 +88,8 @@ final class ErrorTextsTest extends ServerTest {
             POST /v1/txn                         | {"then":[{"txn":{},"prefix":true}]} | invalid_argument | a step has both "txn" and "prefix"; remove "prefix"
             GET /v1/kv?serializable=yes          |                              | invalid_argument       | parameter serializable is "yes"; it must be true or false
             GET /v1/kv?page=$                    |                              | invalid_argument       | parameter page is "$"; use the value of "next" from the previous page
-            GET /v1/kv/%zz                       |                              | invalid_argument       | a percent sign in the URL is not followed by two hexadecimal digits
+            GET /v1/kv/%zz                       |                              | invalid_argument       | a percent sign in "/v1/kv/%zz" is not followed by two hexadecimal digits; write a percent sign as %25
+            GET /v1/kv?limit=%C3%A9              |                              | invalid_argument       | parameter limit is "é"; it must be a number from 1 to 1000
             GET /v1/kv/                          |                              | key_empty              | the key is empty
             GET /v1/kv/absent                    |                              | key_not_found          | key "absent" does not exist at revision 1
             GET /v1/log?from=5&to=3              |                              | invalid_argument       | from is 5 and to is 3; from must not be larger than to
