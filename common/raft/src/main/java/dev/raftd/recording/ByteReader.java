@@ -1,13 +1,14 @@
 package dev.raftd.recording;
 
+import com.google.protobuf.CodedInputStream;
 import dev.raftd.raftpb.Codec;
 import dev.raftd.raftpb.CodecException;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
 import dev.raftd.raftpb.Message;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /// Reads the output of a [ByteWriter]. Errors report the offset of the invalid input.
@@ -15,12 +16,14 @@ final class ByteReader {
     private static final EntryType[] ENTRY_TYPES = EntryType.values();
 
     private final byte[] array;
-    private int offset;
+    private final CodedInputStream in;
+    private final int from;
     private final int end;
 
     ByteReader(byte[] array, int from, int end) {
         this.array = array;
-        this.offset = from;
+        this.in = CodedInputStream.newInstance(array, from, end - from);
+        this.from = from;
         this.end = end;
     }
 
@@ -29,34 +32,35 @@ final class ByteReader {
     }
 
     ByteReader copy() {
-        return new ByteReader(array, offset, end);
+        return new ByteReader(array, offset(), end);
     }
 
     int offset() {
-        return offset;
+        return from + in.getTotalBytesRead();
     }
 
     int remaining() {
-        return end - offset;
+        return end - offset();
     }
 
     boolean atEnd() {
-        return offset == end;
+        return remaining() == 0;
     }
 
     RecordingException invalid(String message) {
-        return new RecordingException(message, offset);
+        return new RecordingException(message, offset());
     }
 
-    private void requireBytes(int count) throws RecordingException {
-        if (count < 0 || end - offset < count) {
-            throw invalid("the data ends in the middle of a value");
+    private <T> T read(Decoding<T> decoding) throws RecordingException {
+        try {
+            return decoding.read();
+        } catch (IOException _) {
+            throw invalid("a value is malformed or longer than the remaining data");
         }
     }
 
     int readByte() throws RecordingException {
-        requireBytes(1);
-        return array[offset++] & 0xff;
+        return Byte.toUnsignedInt(read(in::readRawByte));
     }
 
     boolean flag() throws RecordingException {
@@ -68,15 +72,7 @@ final class ByteReader {
     }
 
     long number() throws RecordingException {
-        long n = 0;
-        for (int shift = 0; shift < Long.SIZE; shift += 7) {
-            int b = readByte();
-            n |= (b & 0x7fL) << shift;
-            if (b < 0x80) {
-                return n;
-            }
-        }
-        throw invalid("a number is too long");
+        return read(in::readRawVarint64);
     }
 
     /// Reads the length of a list. Each element takes at least one byte, so the length cannot exceed the remaining bytes.
@@ -97,12 +93,7 @@ final class ByteReader {
     }
 
     int fixed32() throws RecordingException {
-        requireBytes(Integer.BYTES);
-        int n = 0;
-        for (int i = 0; i < Integer.BYTES; i++) {
-            n |= (array[offset++] & 0xff) << Byte.SIZE * i;
-        }
-        return n;
+        return read(in::readFixed32);
     }
 
     byte[] bytes() throws RecordingException {
@@ -110,16 +101,15 @@ final class ByteReader {
     }
 
     byte[] raw(int length) throws RecordingException {
-        requireBytes(length);
-        offset += length;
-        return Arrays.copyOfRange(array, offset - length, offset);
+        return read(() -> in.readRawBytes(length));
     }
 
     /// A reader for the next `length` bytes.
     ByteReader slice(int length) throws RecordingException {
-        requireBytes(length);
-        offset += length;
-        return new ByteReader(array, offset - length, offset);
+        return read(() -> {
+            in.skipRawBytes(length);
+            return new ByteReader(array, offset() - length, offset());
+        });
     }
 
     String text() throws RecordingException {
@@ -135,12 +125,8 @@ final class ByteReader {
     }
 
     Message message() throws RecordingException {
-        int length = count();
-        requireBytes(length);
         try {
-            Message m = Codec.decodeMessage(array, offset, length);
-            offset += length;
-            return m;
+            return Codec.decodeMessage(bytes());
         } catch (CodecException e) {
             throw invalid(e.getMessage());
         }
@@ -151,15 +137,14 @@ final class ByteReader {
         return new Entry(number(), number(), type, bytes());
     }
 
-    interface ItemReader<T> {
-        T read() throws RecordingException;
+    interface Decoding<T> {
+        T read() throws IOException, RecordingException;
     }
 
-    <T> List<T> list(ItemReader<T> item) throws RecordingException {
-        int count = count();
-        List<T> list = new ArrayList<>(Math.min(count, 1024));
-        for (int i = 0; i < count; i++) {
-            list.add(item.read());
+    <T> List<T> list(Decoding<T> item) throws RecordingException {
+        List<T> list = new ArrayList<>();
+        for (int left = count(); left > 0; left--) {
+            list.add(read(item));
         }
         return list;
     }

@@ -109,7 +109,12 @@ class ByteWriter {
         int length = Codec.sizeOf(m);
         number(length);
         ensureCapacity(length);
-        embed(length, out -> Codec.write(m, out));
+        try {
+            Codec.write(m, CodedOutputStream.newInstance(array, size, length));
+        } catch (IOException e) { // writing to an array only fails if the array is too short
+            throw new IllegalStateException("the encoding is longer than the expected " + length + " bytes", e);
+        }
+        size += length;
     }
 
     void entry(Entry e) {
@@ -117,19 +122,5 @@ class ByteWriter {
         number(e.term());
         number(e.index());
         bytes(e.data());
-    }
-
-    private interface RecordContent {
-        void to(CodedOutputStream out) throws IOException;
-    }
-
-    private void embed(int length, RecordContent content) {
-        CodedOutputStream out = CodedOutputStream.newInstance(array, size, length);
-        try {
-            content.to(out);
-        } catch (IOException e) { // writing to an array only fails if the array is too short
-            throw new IllegalStateException("the encoding is longer than the expected " + length + " bytes", e);
-        }
-        size += length;
     }
 }

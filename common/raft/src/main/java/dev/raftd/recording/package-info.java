@@ -15,7 +15,7 @@
 ///     Z  number of events                                    only if the file is complete
 ///
 /// An event consists of its input record, the storage results that a replay cannot derive, and the Ready. Each storage result includes the
-/// position of its call within the event. Numbers without a stated width are varints, seven bits per byte. Times are microseconds since the
+/// position of its call within the event. Numbers without a stated width are protobuf's varints. Times are microseconds since the
 /// previous event.
 ///
 /// 1. The run after a checkpoint is fully determined by the records that follow it: inputs, election timeouts, storage results.
@@ -40,6 +40,8 @@
 ///   these are recorded directly at the RawNode. Most storage results can be derived from earlier Readys; only the rest are recorded. Each
 ///   of the sixteen chunks of the ring starts with an image of the node, so a replay can start at any chunk. Readys are recorded only for
 ///   comparison, so their payloads are reduced to length and checksum.
+/// - *[ByteWriter] encodes numbers itself.* Protobuf's `CodedOutputStream` cannot grow its array or fill in a length later, so a writer on
+///   top of it is as long. That writer also makes a recorded proposal in `RawNodeBenchmark` 15 to 20 % slower.
 @NullMarked
 package dev.raftd.recording;
 
