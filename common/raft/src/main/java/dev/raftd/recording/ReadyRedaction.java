@@ -1,5 +1,6 @@
 package dev.raftd.recording;
 
+import dev.raftd.raftpb.Codec;
 import dev.raftd.raftpb.EntryType;
 import dev.raftd.raftpb.MessageType;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.zip.CRC32C;
 final class ReadyRedaction {
     private static final MessageType[] MESSAGE_TYPES = MessageType.values();
     private static final int SOFT_STATE = 1;
+    private static final byte[] ZEROS = new byte[4096];
 
     private final ByteReader in;
     private final ByteWriter out;
@@ -42,16 +44,19 @@ final class ReadyRedaction {
         snapshot();
         entries(true);
         entries(true);
-        messages();
+        messages(0);
     }
 
-    private void messages() throws RecordingException {
+    private void messages(int depth) throws RecordingException {
         for (long count = copyNumber(); count > 0; count--) {
-            message();
+            message(depth);
         }
     }
 
-    private void message() throws RecordingException {
+    private void message(int depth) throws RecordingException {
+        if (depth > Codec.RESPONSES_DEPTH_MAX) {
+            throw in.invalid("responses are nested too deeply");
+        }
         MessageType type = in.constant(MESSAGE_TYPES);
         out.put(type.ordinal());
         copyNumbers(5); // to, from, term, logTerm, index
@@ -62,7 +67,7 @@ final class ReadyRedaction {
         copyNumbers(1);
         out.bytes(in.bytes());
         copyNumbers(1);
-        messages();
+        messages(depth + 1);
     }
 
     private void entries(boolean redact) throws RecordingException {
@@ -103,9 +108,12 @@ final class ReadyRedaction {
         return list.toBytes();
     }
 
+    /// The length comes from the file and may be damaged, so it must not size an array.
     private static int checksumOfZeros(int length) {
         CRC32C crc = new CRC32C();
-        crc.update(new byte[length]);
+        for (int left = length; left > 0; left -= ZEROS.length) {
+            crc.update(ZEROS, 0, Math.min(left, ZEROS.length));
+        }
         return (int) crc.getValue();
     }
 
