@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Runs data files, given individually or by directory, and reports differences from the expected output.
@@ -30,12 +31,19 @@ public final class LabRunner {
         String decode(byte[] bytes, String path) throws IOException;
     }
 
+    /// Describes the difference between two texts. Both begin at the first line of the file, and end with the output that differs.
+    public interface Differ {
+        String diff(String path, String expected, String actual);
+    }
+
     private final Decoder decoder;
+    private final Differ differ;
     private final boolean rewrite;
     private final Appendable out;
 
-    private LabRunner(Decoder decoder, boolean rewrite, Appendable out) {
+    private LabRunner(Decoder decoder, Differ differ, boolean rewrite, Appendable out) {
         this.decoder = decoder;
+        this.differ = differ;
         this.rewrite = rewrite;
         this.out = out;
     }
@@ -46,8 +54,8 @@ public final class LabRunner {
     /// @param paths   files and directories
     /// @param rewrite whether to write the actual output into the files instead of comparing it
     /// @throws IOException only if `out` throws it; a file that cannot be read or written counts as failed
-    public static LabSummary run(List<Path> paths, Decoder decoder, boolean rewrite, Appendable out) throws IOException {
-        LabRunner runner = new LabRunner(decoder, rewrite, out);
+    public static LabSummary run(List<Path> paths, Decoder decoder, Differ differ, boolean rewrite, Appendable out) throws IOException {
+        LabRunner runner = new LabRunner(decoder, differ, rewrite, out);
         int files = 0;
         int passed = 0;
         for (Path path : paths) {
@@ -110,7 +118,7 @@ public final class LabRunner {
             }
             SkippedCommands.check(file, text);
             Suite suite = SuiteKind.of(file).newSuite();
-            return rewrite ? rewriteFile(path, text, file, suite) : compareOutput(file, suite);
+            return rewrite ? rewriteFile(path, text, file, suite) : compareOutput(text, file, suite);
         } catch (DataFileException | TestFailureException e) {
             return e.getMessage() + "\n";
         } catch (NoSuchFileException e) {
@@ -128,17 +136,18 @@ public final class LabRunner {
         return "";
     }
 
-    private static String compareOutput(DataFile file, Suite suite) {
+    private String compareOutput(String text, DataFile file, Suite suite) {
         return switch (DataDriven.run(file, suite)) {
             case FileResult.Passed passed -> "";
             case FileResult.Aborted aborted -> aborted.message() + "\n";
-            case FileResult.Mismatched mismatched -> describe(file, mismatched);
+            case FileResult.Mismatched mismatched -> describe(text, file, mismatched);
         };
     }
 
-    private static String describe(DataFile file, FileResult.Mismatched mismatched) {
+    private String describe(String text, DataFile file, FileResult.Mismatched mismatched) {
         DataFile.Block block = mismatched.block();
         String line = block.directive().position() + ": " + block.directive().command() + " printed unexpected output\n";
-        return line + UnifiedDiff.of(file.path(), block.expected(), mismatched.actual(), block.expectedLine());
+        String head = text.lines().limit(block.expectedLine() - 1L).collect(Collectors.joining("\n", "", "\n"));
+        return line + differ.diff(file.path(), head + block.expected(), head + mismatched.actual());
     }
 }

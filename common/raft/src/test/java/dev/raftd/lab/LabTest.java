@@ -10,7 +10,6 @@ import dev.raftd.lab.Lab.LineResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,9 +86,7 @@ class LabTest {
             lab.run(line(random), "");
         }
         lab.comment("# the end");
-        StringBuilder out = new StringBuilder();
-        Path file = Files.writeString(dir.resolve("saved.txt"), lab.scenario());
-        assertThat(LabRunner.run(List.of(file), ScenarioFiles.UTF_8, false, out).allPassed()).as(out.toString()).isTrue();
+        ScenarioFiles.passes(Files.writeString(dir.resolve("saved.txt"), lab.scenario()));
     }
 
     @Test

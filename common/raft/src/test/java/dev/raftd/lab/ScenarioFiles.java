@@ -1,9 +1,12 @@
 package dev.raftd.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.raftd.lab.LabRunner.LabSummary;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,7 +17,7 @@ import org.junit.jupiter.api.DynamicTest;
 
 /// Creates one test for each data file.
 final class ScenarioFiles {
-    static final LabRunner.Decoder UTF_8 = (bytes, _) -> new String(bytes, StandardCharsets.UTF_8);
+    private static final LabRunner.Decoder UTF_8 = (bytes, _) -> new String(bytes, StandardCharsets.UTF_8);
 
     private ScenarioFiles() {}
 
@@ -28,9 +31,15 @@ final class ScenarioFiles {
         }
     }
 
-    private static void passes(Path file) throws IOException {
+    /// AssertJ reports the lines that differ.
+    private static String diff(String path, String expected, String actual) {
+        InputStream output = new ByteArrayInputStream(actual.getBytes(StandardCharsets.UTF_8));
+        return catchThrowable(() -> assertThat(output).as(path).hasContent(expected)).getMessage();
+    }
+
+    static void passes(Path file) throws IOException {
         StringBuilder out = new StringBuilder();
-        LabSummary summary = LabRunner.run(List.of(file), UTF_8, false, out);
+        LabSummary summary = LabRunner.run(List.of(file), UTF_8, ScenarioFiles::diff, false, out);
         assertThat(summary.allPassed()).as(out.toString()).isTrue();
     }
 }

@@ -29,7 +29,7 @@ class LabRunnerTest {
     }
 
     private String run(boolean rewrite) throws IOException {
-        LabRunner.run(List.of(folder), TextInput::decode, rewrite, out);
+        LabRunner.run(List.of(folder), TextInput::decode, ScenarioDiff::unified, rewrite, out);
         return out.toString().replace(folder + "/", "");
     }
 
@@ -56,11 +56,27 @@ class LabRunnerTest {
                 b.txt:2: vote printed unexpected output
                 --- b.txt expected
                 +++ b.txt actual
-                @@ -4,1 +4,1 @@
+                @@ -1,4 +1,4 @@
+                 # x
+                 vote cfg=(1) votes=(y)
+                 ----
                 -VoteLost
                 +VoteWon
                 2 files, 1 passed, 1 failed
                 """);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n"})
+    void aDifferenceHasTheLineNumbersOfTheFile(String newline) throws IOException {
+        file("a.txt", (PASSING + "\n" + PASSING + "\n" + FAILING + "\n" + PASSING).replace("\n", newline));
+        assertThat(run(false)).contains("@@ -9,4 +9,4 @@\n # x\n vote cfg=(1) votes=(y)\n ----\n-VoteLost\n+VoteWon\n1 file");
+    }
+
+    @Test
+    void outputThatTheFileLacksIsShownAsAdded() throws IOException {
+        file("a.txt", "vote cfg=(1) votes=(y)\n----\n");
+        assertThat(run(false)).contains("@@ -1,2 +1,3 @@\n vote cfg=(1) votes=(y)\n ----\n+VoteWon\n1 file");
     }
 
     @Test
@@ -68,7 +84,7 @@ class LabRunnerTest {
         file("a.txt", "vote cfg=(1) votes=(x)\n----\n");
         file("b.txt", "hello\n----\n");
         Files.write(folder.resolve("c.txt"), "vote é".getBytes(StandardCharsets.ISO_8859_1));
-        LabRunner.run(List.of(folder.resolve("d.txt")), TextInput::decode, false, out);
+        LabRunner.run(List.of(folder.resolve("d.txt")), TextInput::decode, ScenarioDiff::unified, false, out);
         assertThat(run(false)).isEqualTo("""
                 d.txt: no such file
                 1 file, 0 passed, 1 failed

@@ -64,7 +64,8 @@ class LessonsTest {
     Stream<DynamicTest> lessonIsAScenarioThatPasses() {
         return LessonLanguage.lessons().stream().map(name -> DynamicTest.dynamicTest(name, () -> {
             StringBuilder text = new StringBuilder();
-            assertThat(LabRunner.run(List.of(file(name)), TextInput::decode, false, text).allPassed()).as(text.toString()).isTrue();
+            assertThat(LabRunner.run(List.of(file(name)), TextInput::decode, ScenarioDiff::unified, false, text).allPassed())
+                    .as(text.toString()).isTrue();
         }));
     }
 

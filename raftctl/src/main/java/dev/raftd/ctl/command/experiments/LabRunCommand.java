@@ -1,5 +1,6 @@
 package dev.raftd.ctl.command.experiments;
 
+import dev.raftd.ctl.lab.ScenarioDiff;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.FileArgument;
 import dev.raftd.ctl.session.Invocation;
@@ -39,7 +40,7 @@ final class LabRunCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try {
-            LabSummary summary = invocation.isJson() ? json() : LabRunner.run(paths, TextInput::decode, rewrite, invocation.out().stream());
+            LabSummary summary = invocation.isJson() ? json() : run(invocation.out().stream());
             return summary.allPassed() ? ExitCode.OK : ExitCode.REFUSED;
         } catch (IOException e) {
             throw new UncheckedIOException("PrintStream and StringBuilder do not throw", e);
@@ -48,9 +49,13 @@ final class LabRunCommand implements Callable<Integer> {
         }
     }
 
+    private LabSummary run(Appendable out) throws IOException {
+        return LabRunner.run(paths, TextInput::decode, ScenarioDiff::unified, rewrite, out);
+    }
+
     private LabSummary json() throws IOException {
         StringBuilder text = new StringBuilder();
-        LabSummary summary = LabRunner.run(paths, TextInput::decode, rewrite, text);
+        LabSummary summary = run(text);
         invocation.out().json(new LabReport(summary.files(), summary.passed(), summary.failed(), text.toString()));
         return summary;
     }
