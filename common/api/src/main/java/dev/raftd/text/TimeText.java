@@ -148,7 +148,7 @@ public final class TimeText {
     /// Shows how a time was understood: `2026-03-05T07:35:00+01:00 (Europe/Berlin, 6h55m ago)`.
     public static String describe(ZonedDateTime moment, ZonedDateTime now) {
         ZoneId zone = moment.getZone() instanceof ZoneOffset offset ? ZoneId.ofOffset("UTC", offset) : moment.getZone();
-        String age = Duration.between(moment, now).truncatedTo(ChronoUnit.SECONDS).toString().substring(2).toLowerCase(Locale.ROOT);
+        String age = DurationText.exact(Duration.between(moment, now).truncatedTo(ChronoUnit.SECONDS));
         return format(moment) + " (" + zone + ", " + (moment.isAfter(now) ? "in the future" : age + " ago") + ")";
     }
 

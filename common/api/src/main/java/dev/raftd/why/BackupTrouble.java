@@ -6,6 +6,7 @@ import dev.raftd.api.BackupStatus.LostRevisions;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.condition.Effects;
+import dev.raftd.text.DurationText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -92,7 +93,7 @@ record BackupTrouble(ClusterState state) {
     private static Cause behind(Evidence leader, BackupStatus backup) {
         String extent = backup.index() == 0
                 ? " has no revision of this cluster that is known to be restorable"
-                : " is " + Phrases.time(backup.lagMillis()) + " behind, at revision " + backup.revision();
+                : " is " + DurationText.of(backup.lagMillis()) + " behind, at revision " + backup.revision();
         String next = backup.foreign()
                 ? "check that the right volume is mounted; restore the archive if it has the data that you want, "
                         + "and otherwise give this cluster another --backup-to"

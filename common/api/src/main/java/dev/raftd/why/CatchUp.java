@@ -4,6 +4,7 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.Evidence.Lag;
 import dev.raftd.api.Evidence.LogGrowth;
 import dev.raftd.api.Evidence;
+import dev.raftd.text.DurationText;
 import dev.raftd.why.Diagnosis.VoterReason;
 import java.util.Comparator;
 import java.util.List;
@@ -86,7 +87,7 @@ record CatchUp(ClusterState state) {
             return Cause.of(CauseCode.BEHIND, lag.peer(), sentence, name + " has just connected to the leader");
         }
         long millisLeft = 1_000 * lag.entries() / (own.entriesPerSecond() - leaders.entriesPerSecond());
-        return Cause.of(CauseCode.BEHIND, lag.peer(), sentence + ", and needs about " + Phrases.time(millisLeft) + " more",
+        return Cause.of(CauseCode.BEHIND, lag.peer(), sentence + ", and needs about " + DurationText.of(millisLeft) + " more",
                 name + " stores " + own.entriesPerSecond() + " entries per second, and the leader " + leaders.entriesPerSecond(),
                 peakLine(lag.peer(), own));
     }

@@ -9,6 +9,7 @@ import dev.raftd.api.ClientsResponse.ClientLoad;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Load;
 import dev.raftd.api.Workload;
+import dev.raftd.text.DurationText;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
@@ -100,7 +101,7 @@ final class ClientRules {
                         + at(writes ? " to " : " of ", row.prefix()) + ", " + share(load),
                 slowDown(row, writes ? "writes" : "reads", "slow that client down, or"),
                 String.format(Locale.ROOT, "in the last %s, it had %.0f requests pending on average, and each took %s", period(), pending,
-                        Phrases.time(meanMicros(load) / 1_000)));
+                        DurationText.of(meanMicros(load) / 1_000)));
     }
 
     /// The load of the other clients that succeeds.
@@ -181,7 +182,7 @@ final class ClientRules {
                         " was granted " + row.load().leases() + " leases, " + 100 * row.load().leases() / hour.total().leases()
                                 + " % of all, and " + unused + " leases have no key",
                         nextAfterLeaseLeak(row),
-                        "the grants are those of the last " + Phrases.time(hour.coveredMillis())));
+                        "the grants are those of the last " + DurationText.of(hour.coveredMillis())));
     }
 
     private Optional<ClientFinding> hotKey() {
@@ -296,7 +297,7 @@ final class ClientRules {
     }
 
     private String period() {
-        return Math.round(recent.coveredMillis() / 1000.0) + " s";
+        return DurationText.of(recent.coveredMillis());
     }
 
     private static long meanMicros(Load load) {

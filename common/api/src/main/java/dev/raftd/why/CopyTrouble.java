@@ -5,6 +5,7 @@ import dev.raftd.api.Advice;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.FollowStatus;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.text.DurationText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -53,7 +54,7 @@ record CopyTrouble(ClusterState state) {
         if (leader != null && copying != null && copying.problem() != null) {
             diagnosis = withOutage(diagnosis, reported(CauseCode.COPY_BEHIND, leader.id(), "copying from the source fails", copying));
         } else if (leader != null && copying != null && copying.needsAttention()) {
-            minor.add(new Cause(CauseCode.COPY_BEHIND, leader.id(), "the copy is " + Phrases.time(copying.lagMillis())
+            minor.add(new Cause(CauseCode.COPY_BEHIND, leader.id(), "the copy is " + DurationText.of(copying.lagMillis())
                     + " behind its source, at revision " + copying.revision(), LAG_NEXT, evidence(copying), 0));
         }
         // while the leader fails too, the fault is most likely at the source
@@ -155,7 +156,7 @@ record CopyTrouble(ClusterState state) {
                 + " at the last contact";
         return follow.lagMillis() == 0
                 ? List.of(source)
-                : List.of(source, "the copy has revision " + follow.revision() + ", and its lag is " + Phrases.time(follow.lagMillis()));
+                : List.of(source, "the copy has revision " + follow.revision() + ", and its lag is " + DurationText.of(follow.lagMillis()));
     }
 
     private Cause onCopy(Cause cause) {

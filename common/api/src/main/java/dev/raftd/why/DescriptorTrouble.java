@@ -5,6 +5,7 @@ import dev.raftd.api.Evidence.Descriptors;
 import dev.raftd.api.Evidence.DescriptorsReport;
 import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence;
+import dev.raftd.text.DurationText;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import java.util.Comparator;
 import java.util.List;
@@ -35,7 +36,8 @@ record DescriptorTrouble(ClusterState state) {
             return Optional.empty();
         }
         return lastShortage(id).filter(report -> report.agoMillis() <= VALID_MILLIS).map(report -> cause(id, report.descriptors(),
-                Stream.concat(Stream.of(MemberIds.member(id) + " reported this to its peers " + Phrases.time(report.agoMillis()) + " ago"),
+                Stream.concat(
+                        Stream.of(MemberIds.member(id) + " reported this to its peers " + DurationText.of(report.agoMillis()) + " ago"),
                         lines.stream()).toList()));
     }
 

@@ -5,6 +5,7 @@ import dev.raftd.api.Evidence.Election;
 import dev.raftd.api.Evidence.RefusedVote;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.text.DurationText;
 import dev.raftd.why.Cause.CauseOrder;
 import dev.raftd.why.Diagnosis.VoterReason;
 import java.util.ArrayList;
@@ -239,7 +240,7 @@ final class ElectionReasons {
 
     private static void addRefusal(Evidence e, Election election, RefusedVote r, List<String> oldLogLines, List<String> leaseLines) {
         String prefix = MemberIds.member(e.id()) + " rejected " + MemberIds.member(r.candidate()) + (r.pre() ? "'s pre-vote" : "'s vote")
-                + " request for term " + r.term() + " " + Phrases.time(r.agoMillis()) + " ago: ";
+                + " request for term " + r.term() + " " + DurationText.of(r.agoMillis()) + " ago: ";
         StatusResponse s = e.status();
         if (r.reason().equals("log_older") && s != null) {
             oldLogLines.add(prefix + "the candidate's log ends at " + r.logTerm() + "/" + r.index() + ", the voter's log at "

@@ -3,6 +3,7 @@ package dev.raftd.why;
 import dev.raftd.MemberIds;
 import dev.raftd.api.Evidence.EntryPlace;
 import dev.raftd.api.Evidence;
+import dev.raftd.text.DurationText;
 import dev.raftd.why.Cause.CauseOrder;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.Diagnosis.VoterReason;
@@ -295,7 +296,7 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
         if (leader.status().raft().leadTransferee() != 0) {
             long to = leader.status().raft().leadTransferee();
             causes.add(Cause.of(CauseCode.TRANSFER_IN_PROGRESS, leader.id(),
-                    "a leadership transfer to " + MemberIds.member(to) + " started " + Phrases.time(l.transferMillis())
+                    "a leadership transfer to " + MemberIds.member(to) + " started " + DurationText.of(l.transferMillis())
                             + " ago; writes wait until it ends",
                     reasons.progress(to).map(p -> name + ": " + MemberIds.member(to) + " has the log up to " + p.match() + " of "
                             + leader.status().log().lastIndex()).orElse(name + " is transferring leadership")));
@@ -305,7 +306,7 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
                     name + " rejects writes: " + l.uncommitted().uncommittedBytes() + " bytes are uncommitted, and the limit is "
                             + l.uncommitted().uncommittedBytesMax()
                             + " bytes",
-                    name + ": it last rejected a write " + Phrases.time(l.uncommitted().limitHitAgoMillis()) + " ago"));
+                    name + ": it last rejected a write " + DurationText.of(l.uncommitted().limitHitAgoMillis()) + " ago"));
         }
         return causes;
     }

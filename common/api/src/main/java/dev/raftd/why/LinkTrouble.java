@@ -4,6 +4,7 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.text.DurationText;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import java.util.List;
 import java.util.Optional;
@@ -134,7 +135,7 @@ final class LinkTrouble {
         return status == null || status.uptimeMillis() >= RECONNECT_MILLIS_MAX
                 ? Optional.empty()
                 : Optional.of(new Cause(CauseCode.BEHIND, e.id(),
-                        MemberIds.member(e.id()) + " started " + Phrases.time(status.uptimeMillis()) + " ago and is still connecting",
+                        MemberIds.member(e.id()) + " started " + DurationText.of(status.uptimeMillis()) + " ago and is still connecting",
                         "check again in a few seconds", List.of(), 0));
     }
 
@@ -363,7 +364,8 @@ final class LinkTrouble {
         }
         String how = losesPackets(one, link)
                 ? " lose about " + link.loss().percent() + " % of their packets"
-                : " take " + Phrases.time(link.connectMillis()) + ", longer than a heartbeat interval of " + Phrases.time(one.tickMillis());
+                : " take " + DurationText.of(link.connectMillis()) + ", longer than a heartbeat interval of "
+                        + DurationText.of(one.tickMillis());
         String next = losesPackets(one, link)
                 ? "check the network to that member for faults, and whether its bandwidth is used up"
                 : CauseCode.SLOW_NETWORK.next();
@@ -416,10 +418,10 @@ final class LinkTrouble {
         return isSlow(member, link) || peer != null && ClusterState.link(peer, member.id()).filter(back -> isSlow(peer, back)).isPresent();
     }
 
-    /// Describes a member's connection to another, such as `member 1: last heard 2.0 s ago`.
+    /// Describes a member's connection to another, such as `member 1: last heard 2 s ago`.
     String line(Evidence observer, long id) {
         Link link = ClusterState.link(observer, id).orElse(null);
-        String heard = state.heardAgoMillis(observer, id).map(ago -> "last heard " + Phrases.time(ago) + " ago").orElse("never heard");
+        String heard = state.heardAgoMillis(observer, id).map(ago -> "last heard " + DurationText.of(ago) + " ago").orElse("never heard");
         String connection = link == null
                 ? ""
                 : " at " + link.url() + ": "
@@ -431,7 +433,7 @@ final class LinkTrouble {
     }
 
     static String since(@Nullable Link link) {
-        return link == null ? "" : " for " + Phrases.time(link.sinceMillis());
+        return link == null ? "" : " for " + DurationText.of(link.sinceMillis());
     }
 
     /// Whether messages from one member to another arrive. A follower without a leader sends messages only when it campaigns, so a longer

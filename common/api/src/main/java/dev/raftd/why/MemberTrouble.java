@@ -8,6 +8,7 @@ import dev.raftd.api.Evidence;
 import dev.raftd.api.Member;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.condition.AlarmText;
+import dev.raftd.text.DurationText;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -319,7 +320,7 @@ final class MemberTrouble {
             boolean isMemory = last.code().equals(CauseCode.MEMORY_SHORT.toString());
             return Cause.of(isMemory ? CauseCode.MEMORY_SHORT : CauseCode.CPU_STARVED, id,
                     MemberIds.member(id) + (isMemory ? " is short of memory" : " gets too little CPU") + " and answers late",
-                    MemberIds.member(id) + " reported " + Phrases.time(last.agoMillis()) + " ago: " + last.message(),
+                    MemberIds.member(id) + " reported " + DurationText.of(last.agoMillis()) + " ago: " + last.message(),
                     requestLine(id).orElse(silent.detail())).withDelay(lagMillis(id));
         }).or(() -> bursts(id));
     }
@@ -375,7 +376,7 @@ final class MemberTrouble {
 
     private static Cause exitCause(long id, Exit exit, List<String> lines) {
         String name = MemberIds.member(id);
-        String ago = " " + Phrases.time(exit.agoMillis()) + " ago";
+        String ago = " " + DurationText.of(exit.agoMillis()) + " ago";
         if (exit.status() == 0) {
             return new Cause(CauseCode.EXITED, id, name + " was stopped on purpose" + ago,
                     "start the member if it is not running; a restart may take several seconds; if it fails, its log says why", lines, 0);
@@ -446,7 +447,7 @@ final class MemberTrouble {
         return observer == null
                 ? ""
                 : state.heardAgoMillis(observer, id)
-                        .map(ago -> "; " + MemberIds.member(observer.id()) + " last heard from it " + Phrases.time(ago) + " ago")
+                        .map(ago -> "; " + MemberIds.member(observer.id()) + " last heard from it " + DurationText.of(ago) + " ago")
                         .orElse("");
     }
 }

@@ -4,6 +4,7 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence.SlowMessage;
 import dev.raftd.api.Evidence;
+import dev.raftd.text.DurationText;
 import dev.raftd.why.Cause.CauseOrder;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,11 +112,11 @@ record PathTrouble(ClusterState state) {
         boolean isSenderSlow = isShared(directions().filter(other -> other.link.peer() == d.link.peer()), this::receivesSlowly);
         return Optional.of(new Cause(CauseCode.SLOW_NETWORK, isSenderSlow ? d.link.peer() : d.observer.id(),
                 "the link from " + sender + " to " + receiver + " is too slow for large values: a message of " + message.totalBytes()
-                        + " bytes takes " + Phrases.time(neededMillis) + ", and heartbeats wait behind it",
+                        + " bytes takes " + DurationText.of(neededMillis) + ", and heartbeats wait behind it",
                 "check the bandwidth between them, or write smaller values; if the link is meant to be slow, raise --election on all "
                         + "members above that time",
                 List.of(receiver + ": " + message.receivedBytes() + " of " + message.totalBytes() + " bytes of a message from " + sender
-                        + " arrived in " + Phrases.time(message.millis()) + ", about " + kilobitsPerSecond + " kbit/s"),
+                        + " arrived in " + DurationText.of(message.millis()) + ", about " + kilobitsPerSecond + " kbit/s"),
                 neededMillis));
     }
 
@@ -136,12 +137,12 @@ record PathTrouble(ClusterState state) {
         boolean isOutbound = isReachedPromptly
                 && isShared(directions().filter(other -> other.observer.id() == d.observer.id()), this::isDelayed);
         return Optional.of(new Cause(CauseCode.SLOW_NETWORK, isOutbound ? d.observer.id() : d.link.peer(),
-                "round trips from " + from + " to " + to + " take " + Phrases.time(echoMillis)
+                "round trips from " + from + " to " + to + " take " + DurationText.of(echoMillis)
                         + ", although connections open at once: a proxy probably delays the data",
                 "check the proxy, load balancer, service mesh or tunnel on the way to " + d.link.url()
                         + ", or let the members connect directly; if the delay is intended, raise --heartbeat and --election on all members",
-                List.of(from + " to " + to + " at " + d.link.url() + ": a connection opens in " + Phrases.time(d.link.connectMillis())
-                        + ", but the fastest of the last four requests took " + Phrases.time(echoMillis)),
+                List.of(from + " to " + to + " at " + d.link.url() + ": a connection opens in " + DurationText.of(d.link.connectMillis())
+                        + ", but the fastest of the last four requests took " + DurationText.of(echoMillis)),
                 echoMillis));
     }
 

@@ -8,6 +8,7 @@ import dev.raftd.api.StatusResponse;
 import dev.raftd.condition.AlarmText;
 import dev.raftd.condition.Effects;
 import dev.raftd.condition.MemberCondition;
+import dev.raftd.text.DurationText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -81,10 +82,10 @@ final class ProcessTrouble {
             return Optional.empty();
         }
         String name = MemberIds.member(e.id());
-        List<String> lines = new ArrayList<>(List.of(name + ": its longest pause took " + Phrases.time(cpu.longestLateMillis())));
+        List<String> lines = new ArrayList<>(List.of(name + ": its longest pause took " + DurationText.of(cpu.longestLateMillis())));
         lines.addAll(machineLines(e));
         return Optional.of(new Cause(CauseCode.PAUSED, e.id(),
-                name + " pauses repeatedly: it did not run for " + Phrases.time(cpu.lateMillis()) + " of the last 10 s",
+                name + " pauses repeatedly: it did not run for " + DurationText.of(cpu.lateMillis()) + " of the last 10 s",
                 "check its machine for swapping, and its hypervisor for snapshots, migrations and too many guests", lines, 0));
     }
 
@@ -93,18 +94,18 @@ final class ProcessTrouble {
         Cpu cpu = e.cpu();
         String name = MemberIds.member(e.id());
         List<String> lines = new ArrayList<>();
-        lines.add(name + " in the last 10 s: " + cpu.lateTicks() + " ticks were late by " + Phrases.time(cpu.lateMillis())
-                + " in total, the CPU limit stopped it for " + Phrases.time(cpu.throttledMillis()) + ", garbage collection took "
-                + Phrases.time(cpu.collectionMillis()));
+        lines.add(name + " in the last 10 s: " + cpu.lateTicks() + " ticks were late by " + DurationText.of(cpu.lateMillis())
+                + " in total, the CPU limit stopped it for " + DurationText.of(cpu.throttledMillis()) + ", garbage collection took "
+                + DurationText.of(cpu.collectionMillis()));
         lines.addAll(machineLines(e));
         if (cpu.lacksMemory()) {
             return Optional.of(Cause.of(CauseCode.MEMORY_SHORT, e.id(),
-                    name + "'s heap is too small: garbage collection took " + Phrases.time(cpu.collectionMillis()) + " of the last 10 s",
+                    name + "'s heap is too small: garbage collection took " + DurationText.of(cpu.collectionMillis()) + " of the last 10 s",
                     lines).withDelay(delayMillis(cpu, cpu.collectionMillis())));
         }
         String how = cpu.throttledMillis() > cpu.lateMillis()
-                ? "its limit stopped it for " + Phrases.time(cpu.throttledMillis()) + " in the last 10 s"
-                : "it waited for a CPU for " + Phrases.time(cpu.lateMillis()) + " of the last 10 s";
+                ? "its limit stopped it for " + DurationText.of(cpu.throttledMillis()) + " in the last 10 s"
+                : "it waited for a CPU for " + DurationText.of(cpu.lateMillis()) + " of the last 10 s";
         return cpu.lacksCpu()
                 ? Optional.of(Cause.of(CauseCode.CPU_STARVED, e.id(), name + " gets too little CPU: " + how, lines)
                         .withDelay(delayMillis(cpu, Math.max(cpu.throttledMillis(), cpu.lateMillis()))))
@@ -136,7 +137,7 @@ final class ProcessTrouble {
     private static Optional<Cause> loop(Evidence e) {
         String name = MemberIds.member(e.id());
         Evidence.Loop loop = e.loop();
-        String turnTime = Phrases.time(loop.turnMillis());
+        String turnTime = DurationText.of(loop.turnMillis());
         if (loop.turnMillis() >= e.electionMillis()) {
             Optional<Cause> reads = loop.applying() > 0 ? SlowReads.of(e) : Optional.empty();
             if (reads.isPresent()) {
@@ -171,9 +172,9 @@ final class ProcessTrouble {
         Evidence.Writer disk = e.writer();
         return disk.stalledMillis() >= e.electionMillis() / STALLED_DIVISOR
                 ? Optional.of(Cause.of(CauseCode.DISK_STALLED, e.id(),
-                        name + "'s disk has been stalled for " + Phrases.time(disk.stalledMillis()),
+                        name + "'s disk has been stalled for " + DurationText.of(disk.stalledMillis()),
                         name + ": a write is stuck, and " + disk.queued() + " more are queued behind it; the last sync took "
-                                + Phrases.time(disk.syncs().lastMillis()))
+                                + DurationText.of(disk.syncs().lastMillis()))
                         .withDelay(disk.stalledMillis()))
                 : Optional.empty();
     }
@@ -185,12 +186,12 @@ final class ProcessTrouble {
             return Optional.empty();
         }
         String name = MemberIds.member(e.id());
-        String time = Phrases.time(syncs.steadyMillis());
+        String time = DurationText.of(syncs.steadyMillis());
         return Optional
                 .of(new Cause(CauseCode.LOG_WRITER_QUEUE, e.id(), name + "'s disk is slow: it delays every entry by " + time + " or more",
                         "check that member's disk, and move other programs or the data directory to another disk",
                         List.of(name + ": each of the last five syncs took at least " + time + ", and the slower ones took "
-                                + Phrases.time(Math.max(syncs.lastMillis(), syncs.repeatedMillis()))),
+                                + DurationText.of(Math.max(syncs.lastMillis(), syncs.repeatedMillis()))),
                         Math.max(syncs.steadyMillis(), syncs.repeatedMillis())));
     }
 
@@ -203,9 +204,9 @@ final class ProcessTrouble {
             return Optional.empty();
         }
         String name = MemberIds.member(e.id());
-        return Optional.of(Cause.of(CauseCode.DISK_STALLED, e.id(), name + "'s disk stalls repeatedly for " + Phrases.time(stallMillis),
+        return Optional.of(Cause.of(CauseCode.DISK_STALLED, e.id(), name + "'s disk stalls repeatedly for " + DurationText.of(stallMillis),
                 name + ": a sync took this long both in the last 5 s and in the 5 s before; the last one took "
-                        + Phrases.time(e.writer().syncs().lastMillis()))
+                        + DurationText.of(e.writer().syncs().lastMillis()))
                 .withDelay(stallMillis));
     }
 
@@ -237,10 +238,11 @@ final class ProcessTrouble {
     private static Cause pause(Evidence e) {
         Evidence.Loop loop = e.loop();
         String name = MemberIds.member(e.id());
-        List<String> lines = new ArrayList<>(List.of(name + ": a tick was " + Phrases.time(loop.lateMillis()) + " late"));
+        List<String> lines = new ArrayList<>(List.of(name + ": a tick was " + DurationText.of(loop.lateMillis()) + " late"));
         lines.addAll(machineLines(e));
         return Cause.of(CauseCode.PAUSED, e.id(),
-                name + " was paused for " + Phrases.time(loop.lateMillis()) + " and resumed " + Phrases.time(loop.lateAgoMillis()) + " ago",
+                name + " was paused for " + DurationText.of(loop.lateMillis()) + " and resumed " + DurationText.of(loop.lateAgoMillis())
+                        + " ago",
                 lines);
     }
 

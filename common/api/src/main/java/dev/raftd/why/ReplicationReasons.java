@@ -8,6 +8,7 @@ import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.api.StatusResponse.PeerStatus;
 import dev.raftd.api.StatusResponse.RaftLogStatus;
+import dev.raftd.text.DurationText;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import java.util.List;
 import java.util.Optional;
@@ -88,9 +89,9 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
         String name = MemberIds.member(e.id());
         long slowestMillis = Math.max(e.writer().stalledMillis(), e.writer().syncs().repeatedMillis());
         String line = name + ": durable up to " + log.stable().stableIndex() + " of " + log.lastIndex() + ", " + e.writer().queued()
-                + " writes are queued; the last sync took " + Phrases.time(e.writer().syncs().lastMillis())
+                + " writes are queued; the last sync took " + DurationText.of(e.writer().syncs().lastMillis())
                 + ", the slowest in the last 10 s took "
-                + Phrases.time(memberStatus.activity().disk().syncNanosMaxRecent() / 1_000_000);
+                + DurationText.of(memberStatus.activity().disk().syncNanosMaxRecent() / 1_000_000);
         Cause normal = Cause.of(CauseCode.IN_FLIGHT, e.id(),
                 name + " is writing the entries after " + log.stable().stableIndex() + " to its disk", line);
         if (slowestMillis < e.electionMillis() / SLOW_SYNC_DIVISOR) {
@@ -100,7 +101,7 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
             return ProcessTrouble.pauseInSyncWindow(e).or(() -> Optional.of(normal));
         }
         return ProcessTrouble.stallingDisk(e).or(() -> Optional.of(Cause.of(CauseCode.LOG_WRITER_QUEUE, e.id(),
-                name + "'s disk delays entries by up to " + Phrases.time(slowestMillis) + ": "
+                name + "'s disk delays entries by up to " + DurationText.of(slowestMillis) + ": "
                         + (log.lastIndex() - log.stable().stableIndex()) + " are not durable yet",
                 line).withDelay(slowestMillis)));
     }
@@ -142,7 +143,7 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
         return heavyWrites()
                 .filter(w -> w.commitMillis() >= Math.max(SLOW_COMMIT_MILLIS_MIN, leader.tickMillis() * 3 / 2))
                 .map(w -> Cause.of(CauseCode.TOO_MANY_WRITES, 0,
-                        "the write load is so high that commits take " + Phrases.time(w.commitMillis()) + " on average",
+                        "the write load is so high that commits take " + DurationText.of(w.commitMillis()) + " on average",
                         MemberIds.member(leader.id()) + " in the last 5 s: " + w.entriesPerSecond() + " entries and "
                                 + (w.bytesPerSecond() >> 20) + " MiB per second")
                         .withDelay(w.commitMillis()));
@@ -157,7 +158,8 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
 
     private Cause lowBandwidth(PeerStatus p, Lag lag) {
         return new Cause(CauseCode.SLOW_NETWORK, p.id(),
-                "entries take more than " + Phrases.time(lag.millis()) + " to reach " + MemberIds.member(p.id()) + ", which is behind by "
+                "entries take more than " + DurationText.of(lag.millis()) + " to reach " + MemberIds.member(p.id())
+                        + ", which is behind by "
                         + amount(lag),
                 "check the bandwidth to that member, or write less data", List.of(progressLine(p), trouble.links().line(leader, p.id())),
                 lag.millis());
@@ -231,7 +233,7 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
                         "the leader is probing " + name + "'s log at " + (p.next() - 1) + " after the member rejected an append at "
                                 + r.index(),
                         line,
-                        MemberIds.member(leader.id()) + ": rejected " + Phrases.time(r.agoMillis()) + " ago; its log may match up to "
+                        MemberIds.member(leader.id()) + ": rejected " + DurationText.of(r.agoMillis()) + " ago; its log may match up to "
                                 + r.hint()))
                 .orElseGet(() -> Cause.of(CauseCode.PROBING, p.id(), "the leader is probing " + name + "'s log at " + (p.next() - 1)
                         + ", but the member has not responded", line));

@@ -2,6 +2,7 @@ package dev.raftd.why;
 
 import dev.raftd.MemberIds;
 import dev.raftd.api.Evidence;
+import dev.raftd.text.DurationText;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,12 +33,13 @@ final class SlowReads {
         }
         String name = MemberIds.member(e.id());
         String sentence = isStuck
-                ? name + " has been waiting for " + Phrases.time(reads.oldestMillis()) + " to read a value from its disk"
-                : name + " reads values slowly: those from its disk take " + Phrases.time(reads.slowMillis() / reads.slowCount()) + " each";
+                ? name + " has been waiting for " + DurationText.of(reads.oldestMillis()) + " to read a value from its disk"
+                : name + " reads values slowly: those from its disk take " + DurationText.of(reads.slowMillis() / reads.slowCount())
+                        + " each";
         boolean isApplying = e.loop().applying() > 0 && e.loop().turnMillis() >= e.electionMillis();
-        String applying = ", and has been applying entry " + e.loop().applying() + " for " + Phrases.time(e.loop().turnMillis());
+        String applying = ", and has been applying entry " + e.loop().applying() + " for " + DurationText.of(e.loop().turnMillis());
         return Optional.of(Cause.of(CauseCode.SLOW_READS, e.id(), isApplying ? sentence + applying : sentence,
                 List.of(name + " in the last 10 s: " + reads.slowCount() + " of " + reads.count() + " reads of values were slow and took "
-                        + Phrases.time(reads.slowMillis()) + " in total; in progress: " + reads.running())));
+                        + DurationText.of(reads.slowMillis()) + " in total; in progress: " + reads.running())));
     }
 }

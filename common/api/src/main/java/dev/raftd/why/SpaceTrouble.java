@@ -14,6 +14,7 @@ import dev.raftd.api.SpaceTrend;
 import dev.raftd.api.SpaceTrend.MassExpiry;
 import dev.raftd.api.SpaceTrend.PrefixSpace;
 import dev.raftd.api.Workload;
+import dev.raftd.text.DurationText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -86,12 +87,12 @@ final class SpaceTrouble {
         parts.add(full != null
                 ? full.detail()
                 : isForecast
-                        ? "the store will be full in " + duration(trend.forecast().fullInMillis()) + ": it " + uses(trend)
+                        ? "the store will be full in " + DurationText.of(trend.forecast().fullInMillis()) + ": it " + uses(trend)
                         : "the store is almost full: it " + uses(trend));
         if (isForecast) {
             parts.add((blamed == null ? "it" : ClientFinding.name(blamed.prefix())) + " grew by "
                     + ByteSizes.rounded(blamed == null ? Math.max(0, trend.growth().bytes()) : blamed.growthBytes()) + " in the last "
-                    + duration(trend.growth().periodMillis()).replaceFirst("^1 ", ""));
+                    + DurationText.of(trend.growth().periodMillis()));
         } else if (blamed != null) {
             parts.add(takes(blamed) + ", " + percent(blamed.liveBytes() + blamed.oldBytes(), trend.capacity().quota().usedBytes())
                     + " % of the store");
@@ -194,7 +195,8 @@ final class SpaceTrouble {
         ClientId client = (prefix == null ? Optional.<ClientId>empty() : most(activeUnder(hour, prefix), Load::leases))
                 .or(() -> most(candidates, Load::leases)).orElse(null);
         long granted = hour.clients().stream().filter(row -> row.client().equals(client)).mapToLong(row -> row.load().leases()).sum();
-        String sentence = count(expiry.leases(), "lease") + " expired within " + duration(expiry.durationMillis()) + ", which deleted "
+        String sentence = count(expiry.leases(), "lease") + " expired within " + DurationText.of(expiry.durationMillis())
+                + ", which deleted "
                 + count(expiry.keys(), "key") + (prefix == null ? "" : " under " + ClientFinding.name(prefix))
                 + (client == null
                         ? ""
@@ -202,7 +204,7 @@ final class SpaceTrouble {
         return new ClientFinding(CauseCode.LEASES_EXPIRED, client, prefix, sentence,
                 "find out why " + (client == null ? "their clients" : "that client") + " stopped renewing them ('raftctl why --since 1h' "
                         + "shows earlier outages); if they were meant to expire, spread their times to live",
-                List.of("the last of them expired " + duration(expiry.agoMillis()) + " ago"));
+                List.of("the last of them expired " + DurationText.of(expiry.agoMillis()) + " ago"));
     }
 
     private static long percent(long part, long whole) {
@@ -211,16 +213,5 @@ final class SpaceTrouble {
 
     private static String count(long count, String noun) {
         return String.format(Locale.ROOT, "%,d %s%s", count, noun, count == 1 ? "" : "s");
-    }
-
-    /// Rounded, such as `40 seconds` or `3 hours`.
-    private static String duration(long millis) {
-        long seconds = Math.max(1, Math.round(millis / 1e3));
-        if (seconds < 120) {
-            return count(seconds, "second");
-        }
-        long minutes = Math.round(seconds / 60.0);
-        boolean isAboutAnHour = minutes >= 55 && minutes <= 65;
-        return minutes < 120 && !isAboutAnHour ? count(minutes, "minute") : count(Math.round(minutes / 60.0), "hour");
     }
 }

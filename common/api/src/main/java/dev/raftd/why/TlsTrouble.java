@@ -5,6 +5,7 @@ import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.TlsEvidence.FailedHandshake;
 import dev.raftd.api.TlsEvidence;
+import dev.raftd.text.DurationText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// Explains failed handshakes, and warns about certificates that expire.
 record TlsTrouble(ClusterState state) {
     private static final String LINK_PREFIX = "tls_";
-    private static final long DAY_MILLIS = 86_400_000;
     private static final int CLIENTS_MAX = 3;
 
     /// Why the handshake of a link fails; null if the link has no such problem.
@@ -91,10 +91,7 @@ record TlsTrouble(ClusterState state) {
     }
 
     private static String left(long millis) {
-        if (millis < 0) {
-            return "has expired, so new connections fail";
-        }
-        return millis < 2 * DAY_MILLIS ? "expires within two days" : "expires in " + millis / DAY_MILLIS + " days";
+        return millis < 0 ? "has expired, so new connections fail" : "expires in " + DurationText.of(millis);
     }
 
     private static boolean isClient(FailedHandshake failure) {
@@ -113,7 +110,8 @@ record TlsTrouble(ClusterState state) {
                                     : name + " refuses a client at " + failure.remote() + (failure.peerPort() ? " on its peer port" : "")
                                             + ", whose " + failure.detail(),
                             isOwn ? "check that client's CA file, and that it uses a name from the certificate's SAN" : failure.next(),
-                            List.of(name + ": failed handshakes: " + failure.count() + ", the last one " + Phrases.time(failure.agoMillis())
+                            List.of(name + ": failed handshakes: " + failure.count() + ", the last one "
+                                    + DurationText.of(failure.agoMillis())
                                     + " ago"),
                             0);
                 }).toList();

@@ -30,7 +30,7 @@ class CatchUpTest extends ThreeMembers {
         three.growth = FAST;
         assertThat(newest().causes()).singleElement().satisfies(cause -> {
             assertThat(cause.code()).isEqualTo(CauseCode.BEHIND);
-            assertThat(cause.sentence()).startsWith("member 3 is catching up").endsWith("needs about 5.0 s more");
+            assertThat(cause.sentence()).startsWith("member 3 is catching up").endsWith("needs about 5 s more");
             assertThat(cause.next()).doesNotContain("disk");
         });
         assertThat(newest().voters().getLast().code()).isEqualTo(CauseCode.BEHIND);

@@ -37,7 +37,7 @@ class CopyTroubleTest extends ThreeMembers {
         one.follow = follow(FollowStatus.STANDBY, true, 10_000, null);
         assertThat(newest().healthy()).isTrue();
         one.follow = follow(FollowStatus.STANDBY, true, 12_000, null);
-        assertThat(newest().headline()).isEqualTo("the copy is 12.0 s behind its source, at revision 7");
+        assertThat(newest().headline()).isEqualTo("the copy is 12 s behind its source, at revision 7");
         assertThat(severity()).isEqualTo(HealthCheck.Severity.WARNING);
     }
 
@@ -88,7 +88,7 @@ class CopyTroubleTest extends ThreeMembers {
             all(state, null);
             assertThat(newest().healthy()).isTrue();
             one.follow = follow(state, true, 12_000, null);
-            assertThat(newest().headline()).startsWith("the copy is 12.0 s behind");
+            assertThat(newest().headline()).startsWith("the copy is 12 s behind");
             all(state, "no answer");
             assertThat(newest().headline()).isEqualTo("copying from the source fails: no answer");
         }

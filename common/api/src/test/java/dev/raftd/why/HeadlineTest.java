@@ -26,7 +26,7 @@ class HeadlineTest extends ThreeMembers {
     void aMemberThatIsCutOffIsNotCalledDown() {
         one.link(3, "no_answer", "").lastHeard(3, 9_000);
         assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, FailureKind.UNREACHABLE)), one, two).headline())
-                .isEqualTo("member 3 has been unreachable for 9.0 s; one more failure stops writes");
+                .isEqualTo("member 3 has been unreachable for 9 s; one more failure stops writes");
     }
 
     @Test

@@ -109,7 +109,7 @@ class LinkTroubleTest extends ThreeMembers {
         one.connectMillis = Link.CONNECT_MILLIS_MAX;
         one.link(3, "no_answer", "");
         assertThat(newest().first().sentence())
-                .isEqualTo("member 3 is running, but does not answer member 1 at its peer URL http://peer3 for 9.0 s");
+                .isEqualTo("member 3 is running, but does not answer member 1 at its peer URL http://peer3 for 9 s");
     }
 
     @Test
@@ -118,7 +118,7 @@ class LinkTroubleTest extends ThreeMembers {
         three.lastHeard(1, 60_000);
         assertThat(newest().first().code()).isEqualTo(CauseCode.PEER_PORT_SILENT);
         assertThat(newest().first().sentence())
-                .isEqualTo("member 3 is running, but refuses member 1 at its peer URL http://peer3 for 9.0 s");
+                .isEqualTo("member 3 is running, but refuses member 1 at its peer URL http://peer3 for 9 s");
         assertThat(newest().first().next()).contains("do not restart");
         one.link(3, "no_answer", "");
         three.link(1, "no_answer", "");

@@ -85,7 +85,7 @@ class MemberTroubleTest extends ThreeMembers {
         List<SilentMember> silent = List.of(silent(3, SilentMember.FailureKind.REFUSED));
         Diagnosis damaged = why(new WhyQuestion.Newest(), silent, one.link(3, "connection_refused", ""), two);
         assertThat(damaged.first().code()).isEqualTo(CauseCode.EXITED);
-        assertThat(damaged.first().sentence()).isEqualTo("member 3 exited 5.0 s ago with status 78 (corrupt): a record is damaged");
+        assertThat(damaged.first().sentence()).isEqualTo("member 3 exited 5 s ago with status 78 (corrupt): a record is damaged");
         assertThat(damaged.first().next()).contains("raftctl members replace");
         two.exit = new Exit(76, "data_missing", "nothing is stored", 5_000);
         assertThat(why(new WhyQuestion.Newest(), silent, one, two.link(3, "connection_refused", "")).first().code())
@@ -116,7 +116,7 @@ class MemberTroubleTest extends ThreeMembers {
         Cause cause = why(new WhyQuestion.Newest(), silent, one, two).first();
         assertThat(cause.code()).isEqualTo(CauseCode.CPU_STARVED);
         assertThat(cause.member()).isEqualTo(3);
-        assertThat(cause.evidence()).contains("member 3 reported 2.0 s ago: it waited for a processor for 4000 ms of the last 10 s");
+        assertThat(cause.evidence()).contains("member 3 reported 2 s ago: it waited for a processor for 4000 ms of the last 10 s");
     }
 
     @Test

@@ -68,7 +68,7 @@ class ProcessTroubleTest extends ThreeMembers {
         assertThat(newest().first().code()).isEqualTo(CauseCode.PAUSED);
         one.loop = new Loop(7, false, 5_000, 118, 0, -1);
         assertThat(newest().first().code()).isEqualTo(CauseCode.APPLY_STUCK);
-        assertThat(newest().first().sentence()).isEqualTo("member 1 has been applying entry 118 for 5.0 s");
+        assertThat(newest().first().sentence()).isEqualTo("member 1 has been applying entry 118 for 5 s");
     }
 
     @Test
@@ -86,7 +86,7 @@ class ProcessTroubleTest extends ThreeMembers {
         three.cpu = new Cpu(20, 2_500, 0, 0, 0, 0, 0, 0, null);
         assertThat(newest().first().code()).isEqualTo(CauseCode.CPU_STARVED);
         three.cpu = new Cpu(0, 0, 4_000, 0, 0, 0, 0, 0, null);
-        assertThat(newest().first().sentence()).isEqualTo("member 3 gets too little CPU: its limit stopped it for 4.0 s in the last 10 s");
+        assertThat(newest().first().sentence()).isEqualTo("member 3 gets too little CPU: its limit stopped it for 4 s in the last 10 s");
         three.cpu = new Cpu(20, 2_500, 0, 4_000, 0, 0, 0, 3, null);
         assertThat(newest().first().code()).as("the heap is nearly empty").isEqualTo(CauseCode.CPU_STARVED);
         three.cpu = new Cpu(20, 2_500, 0, 4_000, 0, 0, 0, 90, null);
@@ -132,7 +132,7 @@ class ProcessTroubleTest extends ThreeMembers {
         assertThat(newest().first().code()).isEqualTo(CauseCode.DISK_STALLED);
         three.loop = new Loop(0, false, 0, 0, 5_000, 4_000);
         assertThat(newest().first().code()).isEqualTo(CauseCode.PAUSED);
-        assertThat(newest().first().sentence()).isEqualTo("member 3 was paused for 5.0 s and resumed 4.0 s ago");
+        assertThat(newest().first().sentence()).isEqualTo("member 3 was paused for 5 s and resumed 4 s ago");
         three.loop = new Loop(0, false, 0, 0, 2_000, 4_000);
         assertThat(newest().first().code()).as("the disk is slow, too").isEqualTo(CauseCode.DISK_STALLED);
         three.slowSyncMillis = 400;

@@ -56,6 +56,6 @@ final class SlowReadsTest extends ThreeMembers {
         one.loop = new Evidence.Loop(5, false, 3_000, 121, 0, -1);
         one.valueReads = new ValueReads(0, 0, 0, 1, 3_000);
         assertThat(newest().first().code()).isEqualTo(CauseCode.SLOW_READS);
-        assertThat(newest().first().sentence()).endsWith("and has been applying entry 121 for 3.0 s");
+        assertThat(newest().first().sentence()).endsWith("and has been applying entry 121 for 3 s");
     }
 }

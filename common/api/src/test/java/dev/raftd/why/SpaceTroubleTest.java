@@ -69,8 +69,8 @@ final class SpaceTroubleTest {
     @Test
     void theForecastNamesThePrefixAndItsWriter() {
         fullInMillis = 11_000_000;
-        assertThat(only(CauseCode.STORE_FILLING).sentence()).isEqualTo("the store will be full in 3 hours: it uses 50 % of its quota of "
-                + "7.8 GiB; \"/registry/events/\" (events) grew by 1.2 GiB in the last hour; client \"10.0.0.7\" (loader/1.0) wrote the most there");
+        assertThat(only(CauseCode.STORE_FILLING).sentence()).isEqualTo("the store will be full in 3 h: it uses 50 % of its quota of "
+                + "7.8 GiB; \"/registry/events/\" (events) grew by 1.2 GiB in the last 58 min; client \"10.0.0.7\" (loader/1.0) wrote the most there");
     }
 
     @Test
@@ -135,7 +135,7 @@ final class SpaceTroubleTest {
     @Test
     void aMassExpiryNamesTheClientThatWasGrantedTheLeases() {
         expiries = List.of(new MassExpiry(20_000, 20_000, EVENTS, 2_000, 9_000));
-        assertThat(only(CauseCode.LEASES_EXPIRED).sentence()).isEqualTo("20,000 leases expired within 2 seconds, which deleted 20,000 keys "
+        assertThat(only(CauseCode.LEASES_EXPIRED).sentence()).isEqualTo("20,000 leases expired within 2 s, which deleted 20,000 keys "
                 + "under \"/registry/events/\" (events); client \"10.0.0.7\" (loader/1.0) was granted 20,000 leases in the last hour");
     }
 

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.raftd.api.ApiJson;
 import dev.raftd.api.Bytes;
-import dev.raftd.ctl.output.Numbers;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.system.OperatingSystem;
+import dev.raftd.text.DurationText;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -56,13 +56,13 @@ record LockOwner(String host, String user, long pid, @Nullable String program, l
         }
     }
 
-    /// For example, `deploy@web-1 (backup.sh, pid 812) for 3m05s`.
+    /// For example, `deploy@web-1 (backup.sh, pid 812) for 3.5 min`.
     String describe() {
         return Printable
                 .line(user + "@" + host + " (" + (program == null ? "" : program + ", ") + "pid " + pid + ") for " + age(sinceMillis));
     }
 
     static String age(long sinceMillis) {
-        return Numbers.duration(Math.max(0, System.currentTimeMillis() - sinceMillis) / 1000);
+        return DurationText.of(Math.max(0, System.currentTimeMillis() - sinceMillis));
     }
 }

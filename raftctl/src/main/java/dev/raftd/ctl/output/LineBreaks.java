@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 /// - a number with its word and unit, such as `member 2` or `for 707 ms`; a final `-` stands for a number.
 final class LineBreaks {
     private static final Pattern BEFORE_COMMAND = Pattern.compile("(?<=run:) |(?<=:) (raftctl|raftd|etcdctl) ");
-    private static final Pattern AT_NUMBER = Pattern.compile("(?<=\\p{L}) (\\d|-$)|(?<=\\d) m?s\\b");
+    private static final Pattern AT_NUMBER = Pattern.compile("(?<=\\p{L}) (\\d|-$)|(?<=\\d) (ms|s|min|h|days)\\b");
 
     private LineBreaks() {}
 

@@ -51,18 +51,4 @@ public final class Numbers {
         }
         return (unit.equals("B") ? Long.toString(bytes) : threeDigits(rest)) + " " + unit;
     }
-
-    /// `59s`, `3m05s`, `2h07m`, `3d04h`.
-    public static String duration(long seconds) {
-        if (seconds < 60) {
-            return seconds + "s";
-        }
-        if (seconds < 3600) {
-            return String.format(Locale.ROOT, "%dm%02ds", seconds / 60, seconds % 60);
-        }
-        if (seconds < 86_400) {
-            return String.format(Locale.ROOT, "%dh%02dm", seconds / 3600, seconds / 60 % 60);
-        }
-        return String.format(Locale.ROOT, "%dd%02dh", seconds / 86_400, seconds / 3600 % 24);
-    }
 }

@@ -4,9 +4,9 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.StateName;
 import dev.raftd.api.StatusResponse.PeerStatus;
 import dev.raftd.api.StatusResponse;
-import dev.raftd.ctl.output.Numbers;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.top.Frame.MemberRow;
+import dev.raftd.text.DurationText;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -49,7 +49,7 @@ final class CellText {
 
     static String unreachable(MemberRow row) {
         long seconds = row.unreachableSeconds();
-        String duration = seconds == MemberRow.UNKNOWN_SECONDS ? "" : " for " + Numbers.duration(seconds);
+        String duration = seconds == MemberRow.UNKNOWN_SECONDS ? "" : " for " + DurationText.of(seconds * 1_000);
         return (row.isUnasked() ? "" : "unreachable" + duration + ": ") + Printable.line(row.reason());
     }
 

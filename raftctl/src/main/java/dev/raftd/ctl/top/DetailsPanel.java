@@ -15,6 +15,7 @@ import dev.raftd.ctl.output.Numbers;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.top.Frame.MemberRow;
 import dev.raftd.ctl.top.TextStyle.Tone;
+import dev.raftd.text.DurationText;
 import java.util.ArrayList;
 import java.util.List;
 import org.jline.utils.AttributedString;
@@ -58,7 +59,7 @@ final class DetailsPanel {
                                 ? ""
                                 : ", transferring leadership to " + CellText.id(frame, member.raft().leadTransferee())));
         line("serves", "clients at " + member.self().clientUrl() + ", members at " + member.self().peerUrl());
-        line("raftd", member.self().version() + ", up " + Numbers.duration(member.uptimeMillis() / 1000) + ", data in "
+        line("raftd", member.self().version() + ", up " + DurationText.of(member.uptimeMillis()) + ", data in "
                 + member.self().dataDir());
         config(member.config());
         log(member.log());

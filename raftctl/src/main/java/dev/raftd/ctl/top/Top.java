@@ -7,10 +7,10 @@ import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.service.MemberClient;
 import dev.raftd.ctl.client.service.MemberNames;
 import dev.raftd.ctl.output.LineOutput;
-import dev.raftd.ctl.output.Numbers;
 import dev.raftd.ctl.top.Controls.UserAction;
 import dev.raftd.ctl.top.Keyboard.Key;
 import dev.raftd.ctl.top.StatusPoller.Poll;
+import dev.raftd.text.DurationText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -98,7 +98,7 @@ public final class Top {
         tracker.add(poller.poll());
         LockSupport.parkNanos(interval.toNanos());
         Frame frame = new Frame(tracker.add(poller.poll()).rows(), usage, names());
-        print(Painter.paintFullHeight(frame, style, ONCE_COLUMNS, formatInterval(interval)), out);
+        print(Painter.paintFullHeight(frame, style, ONCE_COLUMNS, DurationText.exact(interval)), out);
     }
 
     private void print(List<AttributedString> lines, LineOutput out) {
@@ -148,7 +148,7 @@ public final class Top {
     }
 
     private void paint(Screen openScreen) {
-        Painter painter = new Painter(style, openScreen.columns(), openScreen.rows(), formatInterval(usagePoller.period(state.view())));
+        Painter painter = new Painter(style, openScreen.columns(), openScreen.rows(), DurationText.exact(usagePoller.period(state.view())));
         Frame frame = visibleFrame();
         state = painter.clampScroll(frame, state);
         openScreen.show(painter.paint(frame, state));
@@ -234,10 +234,5 @@ public final class Top {
         } catch (RuntimeException e) {
             publish(new TopEvent.RequestThreadFailure(e));
         }
-    }
-
-    private static String formatInterval(Duration interval) {
-        long millis = interval.toMillis();
-        return millis % 1000 == 0 ? Numbers.duration(millis / 1000) : millis + "ms";
     }
 }

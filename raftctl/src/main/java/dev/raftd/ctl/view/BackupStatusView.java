@@ -5,6 +5,7 @@ import dev.raftd.api.StatusResponse;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.Style;
+import dev.raftd.text.DurationText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,7 @@ final class BackupStatusView {
         if (backup.checking()) {
             return ", being checked by the new leader";
         }
-        String lag = backup.lagMillis() == 0 ? "0s" : ViewText.duration(backup.lagMillis());
+        String lag = DurationText.of(backup.lagMillis());
         return (backup.index() == 0 ? ", nothing is known to be restorable" : ", revision " + backup.revision()) + ", lag " + lag
                 + (backup.index() == 0 ? " (assuming the worst)" : "")
                 + (backup.lagEntries() == 0 ? "" : ", waiting entries " + backup.lagEntries());

@@ -15,6 +15,7 @@ import dev.raftd.ctl.output.Paragraph;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.Style;
 import dev.raftd.ctl.output.TextTable;
+import dev.raftd.text.DurationText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -97,7 +98,7 @@ public final class ClientsView {
     private static void print(ClientsResponse answer, TextTable table, boolean isEmpty, LineOutput out) {
         Load total = answer.total();
         Paragraph.print(Style.PLAIN,
-                "last " + ViewText.duration(answer.coveredMillis()) + " on " + MemberIds.members(answer.members()) + ": "
+                "last " + DurationText.of(answer.coveredMillis()) + " on " + MemberIds.members(answer.members()) + ": "
                         + rate(answer, total.requests()) + " requests/s, " + count(total.errors(), "error", "errors") + ", "
                         + count(answer.openWatches(), "open watch", "open watches"),
                 out);

@@ -10,6 +10,7 @@ import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.Style;
 import dev.raftd.ctl.view.CopyReport.CopyProblem;
 import dev.raftd.ctl.view.CopyReport.MeasuredLag;
+import dev.raftd.text.DurationText;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
@@ -128,7 +129,7 @@ public final class CopyView {
         if (lag == null) {
             return "unknown";
         }
-        String time = lag.millis() < 1_000 ? lag.millis() + " ms" : ViewText.duration(lag.millis());
+        String time = DurationText.of(lag.millis());
         return lag.revisions() == 0 ? time : time + " (" + revisions(lag.revisions()) + ")";
     }
 
@@ -141,7 +142,7 @@ public final class CopyView {
     }
 
     private static String time(long millis, long nowMillis) {
-        return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS) + " (" + ViewText.duration(Math.max(0, nowMillis - millis))
+        return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS) + " (" + DurationText.of(Math.max(0, nowMillis - millis))
                 + " ago)";
     }
 

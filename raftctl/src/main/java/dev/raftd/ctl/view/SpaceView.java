@@ -8,6 +8,7 @@ import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Numbers;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.TextTable;
+import dev.raftd.text.DurationText;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -42,7 +43,7 @@ public final class SpaceView {
                 + (Boolean.TRUE.equals(space.partial()) ? "only keys that you may read; " : "")
                 + (space.growthMillis() == 0
                         ? "growth is not known yet"
-                        : "growth in the last " + ViewText.duration(space.growthMillis())));
+                        : "growth in the last " + DurationText.of(space.growthMillis())));
     }
 
     private static boolean hasKubernetes(SpaceNode node) {

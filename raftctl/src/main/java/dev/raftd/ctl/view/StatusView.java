@@ -17,6 +17,7 @@ import dev.raftd.ctl.output.TextTable;
 import dev.raftd.ctl.view.ClusterStatus.BusyMember;
 import dev.raftd.ctl.view.ClusterStatus.UnreachableMember;
 import dev.raftd.quorum.MajorityConfig;
+import dev.raftd.text.DurationText;
 import dev.raftd.why.CauseCode;
 import dev.raftd.why.SeparateClusters.AnsweringCluster;
 import dev.raftd.why.SeparateClusters;
@@ -108,7 +109,7 @@ public final class StatusView {
         for (StatusResponse member : members) {
             Capacity capacity = member.capacity();
             table.row(Long.toUnsignedString(member.self().id()), Printable.line(member.self().version()),
-                    ViewText.duration(member.uptimeMillis()),
+                    DurationText.of(member.uptimeMillis()),
                     member.disk().freeBytes() < 0 ? "-" : ViewText.bytes(member.disk().freeBytes()),
                     capacity == null ? "-" : ViewText.bytes(capacity.disk().usedBytes()));
         }
@@ -187,7 +188,7 @@ public final class StatusView {
         LastCommit commit = leader.activity().lastCommit();
         if (commit != null) {
             out.message("last commit: entry " + commit.index() + ", " + String.format(Locale.ROOT, "%.1f ms", commit.nanos() / 1e6)
-                    + " after the leader appended it, " + ViewText.duration(commit.agoMillis()) + " ago");
+                    + " after the leader appended it, " + DurationText.of(commit.agoMillis()) + " ago");
         }
         out.line("");
         out.message(Style.HEADING, MemberIds.member(leader.self().id()) + " leads term " + leader.raft().term()

@@ -27,16 +27,6 @@ final class ViewText {
         return last == log.stable().unstableOffset() ? Long.toString(last) : log.stable().unstableOffset() + ".." + last;
     }
 
-    /// A duration such as `45 s`, `12 min`, `5 h` or `3 days`.
-    static String duration(long millis) {
-        long seconds = millis / 1_000;
-        if (seconds < 120) {
-            return seconds + " s";
-        }
-        long minutes = seconds / 60;
-        return minutes < 120 ? minutes + " min" : minutes < 48 * 60 ? minutes / 60 + " h" : minutes / (24 * 60) + " days";
-    }
-
     static String logPositions(RaftLogStatus log) {
         return "first " + log.firstIndex() + "  snapshot " + log.snapshot().snapshotIndex() + " (term " + log.snapshot().snapshotTerm()
                 + ")  committed "

@@ -2,7 +2,6 @@ package dev.raftd.ctl.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,11 +23,5 @@ class NumbersTest {
     @CsvSource({"0, 0 B", "1023, 1023 B", "1024, 1.00 KiB", "1048575, 1.00 MiB", "5368709120, 5.00 GiB"})
     void byteUnitsArePowersOf1024(long bytes, String text) {
         assertThat(Numbers.bytes(bytes)).isEqualTo(text);
-    }
-
-    @Test
-    void durationsHaveAtMostTwoUnits() {
-        assertThat(new String[]{Numbers.duration(59), Numbers.duration(185), Numbers.duration(7620), Numbers.duration(273_600)})
-                .containsExactly("59s", "3m05s", "2h07m", "3d04h");
     }
 }

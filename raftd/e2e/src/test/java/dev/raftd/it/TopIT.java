@@ -83,7 +83,7 @@ final class TopIT {
     private void follow(RealCluster cluster) throws Exception {
         int leader = Integer.parseInt(waitFor("members, leader (\\d), term").group(1));
         cluster.members.get(leader - 1).kill();
-        waitFor("(?s)members, leader [123&&[^" + leader + "]], term.*" + leader + " unreachable for \\d+s: connection refused");
+        waitFor("(?s)members, leader [123&&[^" + leader + "]], term.*" + leader + " unreachable for \\d+ s: connection refused");
         keys(Integer.toString(leader));
         waitFor("state +unreachable for");
         keys("Escape");

@@ -12,6 +12,7 @@ import dev.raftd.simulation.scenarios.SwitchSimulation;
 import dev.raftd.simulation.world.SimOptions;
 import dev.raftd.simulation.world.SimulationResult;
 import dev.raftd.simulation.world.SimulationResult.Violation;
+import dev.raftd.text.DurationText;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -144,20 +145,11 @@ public final class SimulationRunner {
                 s.seeds() == 1 ? "seed" : "seeds",
                 first, s.violations().isEmpty() ? "no violations" : s.violations().size() + " violations", s.steps(),
                 s.steps() / seconds,
-                duration(s.virtualNanos() / 1e9), duration(seconds));
+                DurationText.of(s.virtualNanos() / 1_000_000), DurationText.of(Math.round(seconds * 1_000)));
         if (request.coverage()) {
             s.coverage().forEach((situation, times) -> out.printf(Locale.ROOT, "%12d  %s%n", times, situation));
         }
         out.flush();
-    }
-
-    private static String duration(double seconds) {
-        if (seconds < 120) {
-            return String.format(Locale.ROOT, "%.1f s", seconds);
-        }
-        return seconds < 7200
-                ? String.format(Locale.ROOT, "%.1f min", seconds / 60)
-                : String.format(Locale.ROOT, "%.1f h", seconds / 3600);
     }
 
     private void printViolation(SimulationResult outcome, SimOptions options) {

@@ -81,7 +81,7 @@ class IncidentsTest {
         sampleTwice(cluster, inspector);
         assertThat(diagnoses(inspector)).singleElement().satisfies(incident -> {
             assertThat(incident.member()).isEqualTo(follower);
-            assertThat(incident.detail()).startsWith("unreachable: member " + follower + " has been down for 2.0 s");
+            assertThat(incident.detail()).startsWith("unreachable: member " + follower + " has been down for 2 s");
         });
 
         cluster.start(follower);

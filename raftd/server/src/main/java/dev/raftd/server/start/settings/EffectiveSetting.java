@@ -3,7 +3,7 @@ package dev.raftd.server.start.settings;
 import static dev.raftd.server.start.settings.SettingTable.*;
 
 import dev.raftd.server.base.exit.UsageException;
-import java.time.Duration;
+import dev.raftd.text.DurationText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -49,14 +49,11 @@ public record EffectiveSetting(String name, @Nullable String value, String sourc
                 Map.of(NAME, config.name(), CLUSTER_TOKEN, config.cluster().token(), DATA_DIR, config.storage().dataDir().toString(),
                         LISTEN_PEER, config.listeners().peers().getFirst().url(),
                         ADVERTISE_CLIENT, config.listeners().advertised().getFirst().url(),
-                        REQUEST_TIMEOUT, text(config.timing().requestTimeout()), AUTO_COMPACTION_RETENTION, text(history.time()),
+                        REQUEST_TIMEOUT, DurationText.exact(config.timing().requestTimeout()), AUTO_COMPACTION_RETENTION,
+                        DurationText.exact(history.time()),
                         QUOTA, (size.quotaBytes() >> 20) + "MiB", INDEX_LIMIT, (size.indexBytesMax() >> 20) + "MiB",
                         MAX_CONNECTIONS, Integer.toString(config.limits().connections().max())));
         all.put(MAX_CONNECTIONS_PER_ADDRESS, Integer.toString(config.limits().connections().perAddressMax()));
         return all;
-    }
-
-    private static String text(Duration time) {
-        return time.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
     }
 }

@@ -71,7 +71,7 @@ function peaks(samplesByMember, since) {
 
 /** An incident is read elsewhere and long after it was recorded. */
 function forLater(detail, reporter) {
-    return detail.replaceAll('this member', `member ${reporter}`).replaceAll(/(?<=\d (?:ms|s|min)) ago\b/g, ' earlier');
+    return detail.replaceAll('this member', `member ${reporter}`).replaceAll(/(?<=\d (?:ms|s|min|h|days)) ago\b/g, ' earlier');
 }
 
 /** Joins the beginning and the end of each incident that a member recorded. */
