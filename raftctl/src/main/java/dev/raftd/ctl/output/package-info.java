@@ -11,6 +11,10 @@
 ///
 /// This package does not depend on commands.
 ///
+/// [Paragraph] wraps text itself, because picocli's `Help.TextTable` damages what users paste. It breaks a URL after a colon or a dot, even
+/// in a command with no-break spaces, and cuts a key that is longer than a line. It also reads `@|bold x|@` in a key as markup, and throws
+/// on an unknown style or on a word of emoji that is longer than a line.
+///
 /// Threads: several threads may use a [LineOutput]; lines are never interleaved. The other types are immutable or confined to one thread.
 @NullMarked
 package dev.raftd.ctl.output;

@@ -36,8 +36,10 @@ class LineOutputTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"\"a  key \\\" with; spaces\"", "' it's a key '", "'raftctl limit set --prefix 'a b' --rate x'",
-            "('raftctl del --from-key '' --yes')", "'raftctl get 'it'\\''s a key' --raw'", "--user='a b c'", "for 707 ms"})
-    void quotedTextAndNumbersStayWholeAtEveryWidth(String part) {
+            "('raftctl del --from-key '' --yes')", "'raftctl get 'it'\\''s a key' --raw'", "--user='a b c'", "for 707 ms", "for 2.5 min",
+            "in 3 h",
+            "in 29 days", "https://member-1.example.com:2379/v1/status", "\"@|bold x|@ @|@ 100%n\"", "\"設定 😀😀😀\""})
+    void quotedTextUrlsAndNumbersStayWholeAtEveryWidth(String part) {
         for (int columns = 1; columns < 60; columns++) {
             assertThat(print(columns, out -> out.message("see " + part + " now"))).contains(part);
         }
