@@ -27,6 +27,7 @@ import dev.raftd.condition.MemberCondition.StoreFull;
 import dev.raftd.condition.MemberCondition.StoresDiffer;
 import dev.raftd.condition.MemberCondition.TermJump;
 import dev.raftd.condition.MemberCondition.TlsReloadFailed;
+import dev.raftd.text.PrintedCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -66,7 +67,7 @@ public final class AlarmText {
         List<Moved> moves = alarms.stream().map(alarm -> facts(alarm, Moved.class)).toList();
         String urls = moves.stream().map(Moved::actualUrl).collect(Collectors.joining(","));
         return moves.stream().flatMap(move -> Stream.of("# On the machine of " + move.actualUrl() + ", as the user that runs the member:",
-                "raftd recover move " + quoted(move.dataDir()) + " --peer-urls " + quoted(urls))).toList();
+                "raftd recover move " + PrintedCommand.quote(move.dataDir()) + " --peer-urls " + PrintedCommand.quote(urls))).toList();
     }
 
     private static @Nullable Text text(String self, MemberCondition condition) {
@@ -87,9 +88,9 @@ public final class AlarmText {
                     self + " has founded a second cluster: " + (witness == 0 ? "a peer" : MemberIds.member(witness))
                             + " knows it with another directory",
                     "stop it, and start it with its original directory; if that is lost, run 'raftctl members replace' against the other "
-                            + "members, and before it joins them: raftd recover set-aside " + quoted(dataDir)
+                            + "members, and before it joins them: raftd recover set-aside " + PrintedCommand.quote(dataDir)
                             + " ; to give up the earlier data instead, stop the earlier members, delete "
-                            + quoted(dataDir + "/wal/founded-twice") + ", and restart it");
+                            + PrintedCommand.quote(dataDir + "/wal/founded-twice") + ", and restart it");
             case RolledBack _ -> new Text(refusal(condition), ErrorCode.ROLLED_BACK.next());
             case CopyStopped _ -> new Text(refusal(condition), "run 'raftctl follow status' to see the reason and the next step");
             case SecondCluster(long witness) -> new Text(
@@ -98,14 +99,15 @@ public final class AlarmText {
             case DirectoryLost(String finding, String clientUrl) -> new Text(
                     self + " has lost its data directory, and refuses writes: " + finding,
                     "do not stop it before you have saved its store: raftctl snapshot save rescue.snap --serializable -e "
-                            + quoted(clientUrl)
+                            + PrintedCommand.quote(clientUrl)
                             + " ; then see 'raftctl why --explain directory_lost'");
             case Moved(String storedUrl, String actualUrl, String dataDir, boolean confirmed) -> new Text(
                     self + " has moved: its peer URL " + actualUrl + " differs from the stored one, " + storedUrl
                             + (confirmed
                                     ? "; the move is confirmed, and waits for a leader that reaches the new URL"
                                     : ""),
-                    "restart it at the stored URL or, if the move is intended, run on its machine: raftd recover move " + quoted(dataDir));
+                    "restart it at the stored URL or, if the move is intended, run on its machine: raftd recover move "
+                            + PrintedCommand.quote(dataDir));
             case CloneSeen(long member, String finding) -> new Text(
                     "a second process with the id of " + MemberIds.member(member) + " was refused: " + finding,
                     "keep the clone stopped; to make its machine a member, use 'raftctl members add'");
@@ -149,7 +151,7 @@ public final class AlarmText {
         }
         return "stop " + MemberIds.member(replacement.member()) + ", run 'raftctl members replace "
                 + Long.toUnsignedString(replacement.member())
-                + " " + quoted(replacement.newId() + "=" + replacement.peerUrl())
+                + " " + PrintedCommand.quote(replacement.newId() + "=" + replacement.peerUrl())
                 + "', and start the new member with the printed command and "
                 + "an empty data directory; a member with --self-repair replaces itself";
     }
@@ -171,10 +173,5 @@ public final class AlarmText {
             case ADMITTED, NOTHING -> "this member is shutting down";
             case ALL, NO_PUTS, NO_WRITES -> throw new IllegalArgumentException(condition + " does not refuse all requests");
         };
-    }
-
-    /// A word for a shell.
-    public static String quoted(String word) {
-        return word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 }

@@ -4,7 +4,7 @@ import dev.raftd.api.Evidence;
 import dev.raftd.api.FollowStatus;
 import dev.raftd.api.Member;
 import dev.raftd.api.StatusResponse;
-import dev.raftd.condition.AlarmText;
+import dev.raftd.text.PrintedCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -30,7 +30,7 @@ public record JoinCommand(String line, String missing) {
 
     /// The command with only the id and the addresses.
     public static String withoutSettings(long id, String peerUrl, List<Member> members) {
-        return "raftd start " + shellLine(addresses(id, peerUrl, others(id, members)));
+        return "raftd start " + PrintedCommand.join(addresses(id, peerUrl, others(id, members)));
     }
 
     /// The settings to add to [#withoutSettings].
@@ -61,7 +61,7 @@ public record JoinCommand(String line, String missing) {
             words.addAll(List.of("--heartbeat", source.tickMillis() + "ms", "--election", source.electionMillis() + "ms"));
         }
         addStoreSettings(source.status(), isEtcd, words, missing);
-        return new JoinCommand((isEtcd ? "raftd etcd " : "raftd start ") + shellLine(words),
+        return new JoinCommand((isEtcd ? "raftd etcd " : "raftd start ") + PrintedCommand.join(words),
                 String.join(", ", missing) + ", and the other flags that the members share, except "
                         + (isEtcd ? "--initial-cluster*" : "--peers"));
     }
@@ -140,9 +140,5 @@ public record JoinCommand(String line, String missing) {
 
     private static boolean isPlain(Stream<String> urls) {
         return urls.anyMatch(url -> url.matches(PLAIN_ON_NETWORK));
-    }
-
-    static String shellLine(List<String> words) {
-        return words.stream().map(AlarmText::quoted).collect(Collectors.joining(" "));
     }
 }

@@ -1,14 +1,14 @@
 package dev.raftd.why;
 
 import dev.raftd.MemberIds;
+import dev.raftd.api.Evidence;
 import dev.raftd.api.Evidence.Exit;
 import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence.Shortage;
-import dev.raftd.api.Evidence;
 import dev.raftd.api.Member;
 import dev.raftd.api.StatusResponse;
-import dev.raftd.condition.AlarmText;
 import dev.raftd.text.DurationText;
+import dev.raftd.text.PrintedCommand;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -134,7 +134,7 @@ final class MemberTrouble {
         }
         return new Cause(cause.code(), cause.member(), cause.sentence(),
                 "if that is the added member, stop it, and run: raftd recover set-aside "
-                        + (status == null ? "DIR" : AlarmText.quoted(status.self().dataDir()))
+                        + (status == null ? "DIR" : PrintedCommand.quote(status.self().dataDir()))
                         + " ; it then joins with --initial-cluster-state existing, or with --join",
                 cause.evidence(), 0);
     }

@@ -6,8 +6,8 @@ import dev.raftd.api.Evidence;
 import dev.raftd.api.Member;
 import dev.raftd.api.Member.PendingRole;
 import dev.raftd.condition.Effects;
+import dev.raftd.text.PrintedCommand;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -183,7 +183,7 @@ final class MembershipSteps {
     }
 
     private static String raftctl(String... words) {
-        return "'raftctl members " + JoinCommand.shellLine(List.of(words)) + "'";
+        return "'raftctl members " + PrintedCommand.join(words) + "'";
     }
 
     private static String name(Member member) {

@@ -4,7 +4,7 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Problem;
 import dev.raftd.ctl.client.service.KeySpan;
-import dev.raftd.ctl.shell.ShellWords;
+import dev.raftd.text.PrintedCommand;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ final class GrantAdvice {
         // etcd's JSON gateway does not say what the caller lacks
         Problem.Denial denial = Objects.requireNonNullElse(problem.denial(), new Problem.Denial(null, false, false, null));
         String user = denial.user();
-        String name = user != null ? ShellWords.quote(user) : "USER";
+        String name = user != null ? PrintedCommand.quote(user) : "USER";
         if (user != null && denial.unknownUser()) {
             return "root can add the user with: raftctl user add " + name + " --no-password";
         }
@@ -33,7 +33,7 @@ final class GrantAdvice {
     }
 
     private static String arguments(String key, @Nullable String end) {
-        String first = (key.startsWith("-") ? "-- " : "") + ShellWords.quote(key);
+        String first = (key.startsWith("-") ? "-- " : "") + PrintedCommand.quote(key);
         if (end == null) {
             return first;
         }
@@ -42,6 +42,6 @@ final class GrantAdvice {
         }
         return KeySpan.withPrefix(Bytes.utf8(key)).end().equals(Bytes.utf8(end))
                 ? "--prefix " + first
-                : first + " " + ShellWords.quote(end);
+                : first + " " + PrintedCommand.quote(end);
     }
 }

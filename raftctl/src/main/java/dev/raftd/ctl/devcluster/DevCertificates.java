@@ -1,12 +1,12 @@
 package dev.raftd.ctl.devcluster;
 
 import dev.raftd.ctl.client.Endpoint;
-import dev.raftd.ctl.client.TlsFiles.NamedFile;
 import dev.raftd.ctl.client.TlsFiles;
+import dev.raftd.ctl.client.TlsFiles.NamedFile;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
-import dev.raftd.ctl.shell.ShellWords;
 import dev.raftd.system.PrivateFiles;
+import dev.raftd.text.PrintedCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -65,10 +65,10 @@ record DevCertificates(Path dir) {
         lines.add("unset RAFTCTL_USER RAFTCTL_PASSWORD ETCDCTL_USER ETCDCTL_PASSWORD");
         for (String prefix : List.of("export RAFTCTL_", "export ETCDCTL_")) {
             lines.add(prefix + "ENDPOINTS=" + endpoints.stream().map(Endpoint::url).collect(Collectors.joining(",")));
-            lines.add(prefix + "CACERT=" + ShellWords.quote(dir.resolve("ca.crt").toString()));
-            lines.add(prefix + "CERT=" + ShellWords.quote(dir.resolve(CLIENT + ".crt").toString()));
+            lines.add(prefix + "CACERT=" + PrintedCommand.quote(dir.resolve("ca.crt").toString()));
+            lines.add(prefix + "CERT=" + PrintedCommand.quote(dir.resolve(CLIENT + ".crt").toString()));
             lines.add(prefix + (prefix.contains("RAFTCTL") ? "KEY_FILE=" : "KEY=")
-                    + ShellWords.quote(dir.resolve(CLIENT + ".key").toString()));
+                    + PrintedCommand.quote(dir.resolve(CLIENT + ".key").toString()));
         }
         return PrivateFiles.write(dir.resolveSibling("env"), lines);
     }

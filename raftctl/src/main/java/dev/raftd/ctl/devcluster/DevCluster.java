@@ -14,9 +14,9 @@ import dev.raftd.ctl.dev.DevLinks;
 import dev.raftd.ctl.dev.DevMember;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
-import dev.raftd.ctl.shell.ShellWords;
 import dev.raftd.signal.IgnoredSignals;
 import dev.raftd.system.PrivateFiles;
+import dev.raftd.text.PrintedCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,7 +114,7 @@ public final class DevCluster implements AutoCloseable {
             cluster.awaitLeader(System.nanoTime() + plan.startTimeout.toNanos());
             if (cluster.certificates != null) {
                 Path script = cluster.certificates.writeEnvironment(cluster.endpoints());
-                plan.progress.accept("to connect from another terminal, run: . " + ShellWords.quote(script.toString()));
+                plan.progress.accept("to connect from another terminal, run: . " + PrintedCommand.quote(script.toString()));
             }
             started = true;
             return cluster;

@@ -13,9 +13,9 @@ import dev.raftd.ctl.session.ChildProcess;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
-import dev.raftd.ctl.shell.Interrupts.Registration;
 import dev.raftd.ctl.shell.Interrupts;
-import dev.raftd.ctl.shell.ShellWords;
+import dev.raftd.ctl.shell.Interrupts.Registration;
+import dev.raftd.text.PrintedCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -208,7 +208,7 @@ public final class LockHolder implements LeaseKeepAlive.Listener {
             return ExitCode.BUSY;
         }
         throw new CommandException(ExitCode.BUSY, "lock_busy", heldBy(blocker),
-                (isStuck ? "" : "try again later, or ") + "run: raftctl why --lock " + ShellWords.quote(request.name));
+                (isStuck ? "" : "try again later, or ") + "run: raftctl why --lock " + PrintedCommand.quote(request.name));
     }
 
     private int hold(LockQueue.Place own, LeaseKeepAlive lease) throws CommandException, IOException {

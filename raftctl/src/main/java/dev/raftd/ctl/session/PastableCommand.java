@@ -3,12 +3,12 @@ package dev.raftd.ctl.session;
 import dev.raftd.ctl.client.ClientSecurity;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.Login;
-import dev.raftd.ctl.client.TlsFiles.NamedFile;
 import dev.raftd.ctl.client.TlsFiles;
+import dev.raftd.ctl.client.TlsFiles.NamedFile;
 import dev.raftd.ctl.output.Format;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.session.Session.SessionDefaults;
-import dev.raftd.ctl.shell.ShellWords;
+import dev.raftd.text.PrintedCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -100,7 +100,7 @@ public final class PastableCommand {
 
     private static String quote(String word) {
         return isPrintable(word)
-                ? ShellWords.quote(word)
+                ? PrintedCommand.quote(word)
                 : "$'" + HexFormat.of().withPrefix("\\x").formatHex(word.getBytes(StandardCharsets.UTF_8)) + "'";
     }
 

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 /// @param unclosed the quote or backslash that is still open at the end, or null
 public record ShellWords(List<Word> words, @Nullable Character unclosed) {
     private static final String ESCAPED_IN_DOUBLE_QUOTES = "\"\\$`";
-    private static final String SAFE_PUNCTUATION = "-._~/:,=@%+";
     /// Does not match a value such as `<html>` or `a|b`.
     private static final Pattern OPERATOR = Pattern.compile("<|\\|.*|[12&]?>.*");
 
@@ -32,12 +31,6 @@ public record ShellWords(List<Word> words, @Nullable Character unclosed) {
 
     public static ShellWords of(String line) {
         return new Tokenizer(line).words();
-    }
-
-    /// Quotes the word if necessary, so that parsing returns the same word.
-    public static String quote(String text) {
-        boolean plain = !text.isEmpty() && text.chars().allMatch(c -> Character.isLetterOrDigit(c) || SAFE_PUNCTUATION.indexOf(c) >= 0);
-        return plain ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
     private static final class Tokenizer {

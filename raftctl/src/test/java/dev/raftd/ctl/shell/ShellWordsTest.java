@@ -2,13 +2,13 @@ package dev.raftd.ctl.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.ValueSource;
+import dev.raftd.text.PrintedCommand;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ShellWordsTest {
     static Stream<Arguments> lines() {
@@ -19,7 +19,7 @@ class ShellWordsTest {
                 Arguments.of("$HOME * ~ `x` {a,b}", List.of("$HOME", "*", "~", "`x`", "{a,b}")),
                 Arguments.of("a#b # c 'd", List.of("a#b")), Arguments.of("# only", List.of()),
                 Arguments.of("a\\\nb \"c\\\nd\" 'e\nf'", List.of("ab", "cd", "e\nf")), Arguments.of("é 日本", List.of("é", "日本")),
-                Arguments.of("a \\\n  b", List.of("a", "b")));
+                Arguments.of("a \\\n  b", List.of("a", "b")), Arguments.of("'C:\\dir\\' --k='a b'", List.of("C:\\dir\\", "--k=a b")));
     }
 
     @ParameterizedTest
@@ -38,12 +38,6 @@ class ShellWordsTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "plain/key-1.2_3", "two words", "it's", "\"", "\\", "#", "a\nb", "$x", "é", "'", "''"})
     void splittingReversesQuoting(String text) {
-        assertThat(ShellWords.of("put " + ShellWords.quote(text) + " v").texts()).containsExactly("put", text, "v");
-    }
-
-    @Test
-    void quotesOnlyIfNecessary() {
-        assertThat(ShellWords.quote("a/b-1")).isEqualTo("a/b-1");
-        assertThat(ShellWords.quote("a b")).isEqualTo("'a b'");
+        assertThat(ShellWords.of("put " + PrintedCommand.quote(text) + " v").texts()).containsExactly("put", text, "v");
     }
 }

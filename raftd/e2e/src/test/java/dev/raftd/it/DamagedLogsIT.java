@@ -4,7 +4,7 @@ import static dev.raftd.it.DisasterCluster.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.it.DisasterCluster.Launcher;
-import dev.raftd.server.lifecycle.recover.PrintedCommand;
+import dev.raftd.text.PrintedCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

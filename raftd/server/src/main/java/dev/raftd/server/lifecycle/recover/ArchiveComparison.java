@@ -13,6 +13,7 @@ import dev.raftd.server.lifecycle.repair.MemberSite.AppliedPast;
 import dev.raftd.server.lifecycle.repair.MemberSite.LogEnd;
 import dev.raftd.server.store.log.DataDir;
 import dev.raftd.server.store.log.Identity;
+import dev.raftd.text.PrintedCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

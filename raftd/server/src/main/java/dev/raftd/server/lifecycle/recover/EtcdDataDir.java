@@ -7,6 +7,7 @@ import dev.raftd.server.base.disk.DiskFile;
 import dev.raftd.server.base.disk.RealDisk;
 import dev.raftd.server.base.disk.StorageException;
 import dev.raftd.server.lifecycle.bolt.BoltReader;
+import dev.raftd.text.PrintedCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -15,6 +15,7 @@ import dev.raftd.server.store.log.LogSalvage.ValidSnapshot;
 import dev.raftd.server.store.log.SourceFile;
 import dev.raftd.server.store.log.StoppedMember;
 import dev.raftd.server.store.mvcc.ValuePlace;
+import dev.raftd.text.PrintedCommand;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,5 +1,6 @@
 package dev.raftd.server.lifecycle.recover;
 
+import dev.raftd.text.PrintedCommand;
 import java.util.List;
 
 /// A recovery or restore was rejected, and nothing was changed. The message is one sentence that includes the next step.

@@ -1,6 +1,7 @@
 package dev.raftd.server.lifecycle.recover;
 
 import dev.raftd.api.QuotedText;
+import dev.raftd.text.PrintedCommand;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -8,6 +8,7 @@ import dev.raftd.server.lifecycle.recover.Findings.InspectedMember;
 import dev.raftd.server.lifecycle.recover.Findings.InspectedRange;
 import dev.raftd.server.lifecycle.recover.Findings.PendingConfig;
 import dev.raftd.server.store.log.Identity;
+import dev.raftd.text.PrintedCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

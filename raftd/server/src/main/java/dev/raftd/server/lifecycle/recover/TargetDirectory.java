@@ -7,6 +7,7 @@ import dev.raftd.server.store.kv.AuthState;
 import dev.raftd.server.store.kv.MemberInfo;
 import dev.raftd.server.store.kv.StoreState;
 import dev.raftd.server.store.log.Identity;
+import dev.raftd.text.PrintedCommand;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -7,6 +7,7 @@ import dev.raftd.server.store.log.DataDir;
 import dev.raftd.server.store.log.DataDirRewrite;
 import dev.raftd.server.store.log.Identity;
 import dev.raftd.server.store.log.RepairFiles;
+import dev.raftd.text.PrintedCommand;
 import java.io.IOException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -129,7 +130,6 @@ public final class KeptCopies {
     public static String deleteCommand(String path) {
         int slash = path.lastIndexOf('/');
         String dir = slash < 0 ? "." : path.substring(0, slash);
-        String quoted = dir.matches("[\\w/.-]+") ? dir : "'" + dir.replace("'", "'\\''") + "'";
-        return "raftd recover delete-copy " + quoted + " " + path.substring(slash + 1);
+        return PrintedCommand.join("raftd", "recover", "delete-copy", dir, path.substring(slash + 1));
     }
 }

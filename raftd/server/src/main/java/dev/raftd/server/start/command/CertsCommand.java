@@ -3,6 +3,7 @@ package dev.raftd.server.start.command;
 import dev.raftd.server.base.exit.ExitStatus;
 import dev.raftd.server.base.exit.UsageException;
 import dev.raftd.server.start.settings.OptionValues;
+import dev.raftd.text.PrintedCommand;
 import dev.raftd.tls.CertificateRequest;
 import dev.raftd.tls.Certificates;
 import dev.raftd.tls.Credentials;
@@ -216,7 +217,6 @@ final class CertsCommand implements Callable<Integer> {
     }
 
     private String shellWord(String file) {
-        String path = Path.of(dir, file).toString();
-        return path.matches("[\\w./@:+-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
+        return PrintedCommand.quote(Path.of(dir, file).toString());
     }
 }

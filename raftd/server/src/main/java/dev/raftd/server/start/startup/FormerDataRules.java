@@ -4,8 +4,8 @@ import dev.raftd.server.base.disk.StorageException;
 import dev.raftd.server.base.exit.LostDataException;
 import dev.raftd.server.lifecycle.archive.ArchiveFinding;
 import dev.raftd.server.lifecycle.recover.MemberLaunch;
-import dev.raftd.server.lifecycle.recover.PrintedCommand;
 import dev.raftd.server.start.startup.DirectoryFacts.Mark;
+import dev.raftd.text.PrintedCommand;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -2,10 +2,10 @@ package dev.raftd.server.start.startup;
 
 import dev.raftd.server.base.disk.Disk;
 import dev.raftd.server.lifecycle.incarnation.OwnAddress;
-import dev.raftd.server.lifecycle.recover.PrintedCommand;
 import dev.raftd.server.replica.guard.AddressKeeper;
 import dev.raftd.server.start.settings.ClusterConfig;
 import dev.raftd.server.store.log.AddressFiles;
+import dev.raftd.text.PrintedCommand;
 import java.nio.file.Path;
 import java.util.List;
 
