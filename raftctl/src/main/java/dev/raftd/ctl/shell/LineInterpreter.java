@@ -4,6 +4,7 @@ import dev.raftd.text.TextInput;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jline.reader.Parser;
+import org.jline.reader.impl.DefaultParser;
 
 /// Interprets the lines that a [Repl] reads.
 public interface LineInterpreter {
@@ -57,6 +58,6 @@ public interface LineInterpreter {
 
     /// Splits a line into words for completion; by default on whitespace, without quoting.
     default Parser parser() {
-        return new PlainParser();
+        return new DefaultParser().quoteChars(new char[0]).escapeChars(new char[0]);
     }
 }

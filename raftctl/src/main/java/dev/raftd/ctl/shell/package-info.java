@@ -8,6 +8,10 @@
 /// 2. The prompt and completion send requests to the cluster with short timeouts.
 /// 3. Ctrl-C cancels the current line or command, never the shell.
 ///
+/// `lab` and `replay` complete words with JLine's `DefaultParser`. The shell uses [ShellWords], because that parser does not follow POSIX
+/// and would silently change values: it keeps the quotes of `--password='a b'`, reads `'it'\''s'` as `it''s'`, cuts `http://h/a#b` at
+/// the `#`, and takes `'C:\dir\'` for an open quote. It also completes the key `{"a":1}` without quoting it.
+///
 /// This package does not depend on individual commands.
 ///
 /// Threads: the thread that calls [Repl] reads and runs lines. Requests for the prompt and completion run on virtual threads. The
