@@ -5,7 +5,9 @@ import dev.raftd.ctl.command.CommandTree;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.StandardOutput;
+import dev.raftd.ctl.session.CallerLocale;
 import dev.raftd.ctl.session.Session;
+import dev.raftd.text.ProcessText;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -15,6 +17,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -36,23 +39,21 @@ public final class Main {
         LineOutput out = new LineOutput(utf8(output), useColour, () -> isTerminal ? TERMINAL_COLUMNS : 0);
         LineOutput err = new LineOutput(utf8(new FileOutputStream(FileDescriptor.err)), useColour,
                 () -> isTerminal && errorsGoToOutput() ? TERMINAL_COLUMNS : 0);
-        String[] words;
-        Map<String, String> environment;
-        try {
-            words = Arguments.of(args);
-            environment = Arguments.environment();
-        } catch (IllegalArgumentException e) {
-            err.message("raftctl: invalid_text: " + e.getMessage()
-                    + "; convert it to UTF-8, or pass binary values with 'put --file', and binary keys with 'txn'");
+        Map<String, String> environment = new HashMap<>(System.getenv());
+        CallerLocale.restore(environment);
+        String invalid = ProcessText.firstInvalid(args, environment, List.of("RAFTCTL_", "ETCDCTL_"));
+        if (invalid != null) {
+            err.message(Printable.line("raftctl: invalid_text: " + ProcessText.refusal(invalid,
+                    "convert it to UTF-8, or pass such a value with 'put --file', and such a key with 'txn'")));
             System.exit(USAGE);
             return;
         }
-        if (CommandTree.sendsRequests(List.of(words))) {
+        if (CommandTree.sendsRequests(List.of(args))) {
             Thread.ofPlatform().daemon().name("libraries").start(MemberConnections::initializeLibraries);
         }
         int status;
         try (Session session = new Session(System.in, out, err, isTerminal, environment)) {
-            status = new CommandTree(session).execute(words);
+            status = new CommandTree(session).execute(args);
         }
         IOException error = output.writeError();
         if (status == 0 && error != null) {

@@ -6,15 +6,7 @@ import java.io.IOException;
 public final class InvalidTextException extends IOException {
     private static final long serialVersionUID = 1;
 
-    private final long line;
-
     InvalidTextException(String source, long line, String problem) {
         super(source + ", line " + line + ": " + problem);
-        this.line = line;
-    }
-
-    /// The line of the invalid bytes, beginning at 1.
-    public long line() {
-        return line;
     }
 }

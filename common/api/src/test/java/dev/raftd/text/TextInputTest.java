@@ -43,18 +43,26 @@ class TextInputTest {
         for (String line : new String[]{"a", "", "b", "", "c", "d"}) {
             assertThat(text.readLine()).isEqualTo(line);
         }
-        assertThat(text.line()).isEqualTo(6);
+        assertThat(text.getLineNumber()).isEqualTo(6);
         assertThat(text.readLine()).isNull();
     }
 
     @Test
-    void invalidBytesAreReportedWithTheirLineAfterTheValidLines() throws IOException {
-        TextInput text = TextInput.of(new ByteArrayInputStream("one\r\ntwo\ncafé\n".getBytes(ISO_8859_1)), "f");
+    void invalidBytesFromAPipeAreReportedWithTheirLineAfterTheValidLines() throws IOException {
+        TextInput text = TextInput.of(new OpenPipe("one\r\ntwo\ncafé\n".getBytes(ISO_8859_1)), "f");
 
         assertThat(text.readLine()).isEqualTo("one");
         assertThat(text.readLine()).isEqualTo("two");
         assertThatThrownBy(text::readLine).isInstanceOf(InvalidTextException.class)
                 .hasMessage("f, line 3: 0xe9 is not valid UTF-8; save the text as UTF-8");
+    }
+
+    @Test
+    void longScriptWithInvalidBytesReturnsNoLine() throws IOException {
+        byte[] bytes = ("put k v\n".repeat(10_000) + "put k café\n").getBytes(ISO_8859_1);
+        TextInput script = TextInput.ofScript(new ByteArrayInputStream(bytes), "f");
+
+        assertThatThrownBy(script::readLine).hasMessageStartingWith("f, line 10001: 0xe9");
     }
 
     @ParameterizedTest
@@ -75,7 +83,7 @@ class TextInputTest {
     @ParameterizedTest
     @ValueSource(strings = {"\n", "a\n", "a\r", "\ufeff\n"})
     void shortLineIsReturnedWithoutWaitingForMoreBytes(String line) throws IOException {
-        assertThat(TextInput.of(new OpenPipe(line.getBytes(UTF_8)), "f").readLine()).isEqualTo(line.replace(MARK, "").strip());
+        assertThat(TextInput.ofScript(new OpenPipe(line.getBytes(UTF_8)), "f").readLine()).isEqualTo(line.replace(MARK, "").strip());
     }
 
     /// Delivers one byte at a time, and fails where a real pipe would block.

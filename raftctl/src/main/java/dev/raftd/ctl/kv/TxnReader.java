@@ -21,12 +21,10 @@ public final class TxnReader {
     }
 
     private final TextInput input;
-    private long lineNumber;
     private boolean isEmpty = true;
 
     public TxnReader(TextInput input) {
         this.input = input;
-        lineNumber = input.line() - 1;
     }
 
     /// Reads no further than the end of the third part.
@@ -43,7 +41,6 @@ public final class TxnReader {
     public KeyTransaction readAll() throws CommandException, IOException {
         KeyTransaction transaction = read();
         for (String line = input.readLine(); line != null; line = input.readLine()) {
-            lineNumber++;
             if (!TxnScanner.isBlank(line)) {
                 throw malformed("'" + line.strip() + "' comes after the third part",
                         "each empty line ends a part, so remove the extra ones");
@@ -55,7 +52,6 @@ public final class TxnReader {
     private <T> List<T> part(LineParser<T> parser) throws CommandException, IOException {
         List<T> part = new ArrayList<>();
         for (String line = input.readLine(); line != null; line = input.readLine()) {
-            lineNumber++;
             isEmpty = false;
             if (TxnScanner.isBlank(line)) {
                 break;
@@ -70,6 +66,6 @@ public final class TxnReader {
     }
 
     private CommandException malformed(String problem, String next) {
-        return CommandException.usage("malformed_transaction", "line " + lineNumber + ": " + problem, next);
+        return CommandException.usage("malformed_transaction", "line " + input.getLineNumber() + ": " + problem, next);
     }
 }

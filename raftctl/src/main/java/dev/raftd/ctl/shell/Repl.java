@@ -39,7 +39,7 @@ public final class Repl {
     public int script(InputStream in) {
         int status = 0;
         try {
-            TextInput reader = ScriptInput.open(in);
+            TextInput reader = TextInput.ofScript(in, "standard input");
             for (String line = reader.readLine(); line != null && !interpreter.ends(line); line = reader.readLine()) {
                 int result = interpreter.run(line, reader);
                 if (interpreter.abortsScript(line, result)) {

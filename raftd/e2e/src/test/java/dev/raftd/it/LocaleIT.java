@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Text is UTF-8 in every locale. The commands are in scripts, so that the locale of the test cannot change them.
@@ -82,10 +83,29 @@ final class LocaleIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"RAFTCTL_PASSWORD=$bad raftctl --user root status", "RAFTD_DATA_DIR=$bad raftd version",
-            "raftd log verify --data-dir $bad", "mkdir $bad; cd $bad; raftd version"})
+            "raftctl --user root:$bad status", "raftctl put k $bad", "raftd log verify --data-dir $bad",
+            "mkdir $bad; cd $bad; raftd version"})
     void textThatIsNotUtf8IsRefusedAndNotShown(String command) throws Exception {
         Dist.Result result = Dist.run("", shell("bad=$(printf 'secret\\344'); " + command));
         assertThat(result.status()).isEqualTo(command.contains("raftctl") ? 2 : 64);
         assertThat(result.err()).contains("is not valid UTF-8").doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"raftctl, 2", "raftd, 64"})
+    void withoutTheLaunchersLocaleOnlyAsciiIsAccepted(String program, int status) throws Exception {
+        Dist.Result result = Dist.run("", shell("LC_ALL=missing.UTF-8 '%1$s/runtime/bin/java' -jar '%1$s/lib/%2$s.jar' help grün"
+                .formatted(Dist.HOME, program)));
+        assertThat(result.status()).isEqualTo(status);
+        assertThat(result.err()).contains("argument 2 is not ASCII", "C.UTF-8");
+    }
+
+    @Test
+    void aTransactionReachesAKeyWithTheReplacementCharacter() throws Exception {
+        assertThat(output("""
+                export RAFTCTL_USER=root:pässwort
+                printf '\\n%s\\n' 'put "caf\\ufffd" v' | raftctl --timeout 60s txn >&2
+                raftctl --timeout 60s get --prefix caf
+                """)).contains("caf\ufffd");
     }
 }

@@ -7,6 +7,7 @@ import dev.raftd.server.start.process.BuildVersion;
 import dev.raftd.server.start.process.ErrorLine;
 import dev.raftd.server.start.process.ExitReason;
 import dev.raftd.server.start.process.StopSignal;
+import dev.raftd.text.ProcessText;
 import dev.raftd.tls.JdkTls;
 import java.util.List;
 import java.util.Locale;
@@ -44,9 +45,11 @@ public final class Main {
         }
         JdkTls.setProperties();
         Locale.setDefault(Locale.ROOT);
-        String invalid = ProcessText.firstInvalid(args);
+        String invalid = ProcessText.isInvalid(System.getProperty("user.dir"))
+                ? "the path of the working directory"
+                : ProcessText.firstInvalid(args, System.getenv(), List.of("RAFTD_", "ETCD_", "AWS_"));
         if (invalid != null) {
-            System.err.println("raftd: usage: " + invalid + " is not valid UTF-8; convert it, and check that the locale C.UTF-8 exists");
+            System.err.println("raftd: usage: " + ProcessText.refusal(invalid, "convert it to UTF-8"));
             StopSignal.exit(ExitStatus.USAGE);
             return;
         }
