@@ -41,7 +41,8 @@ public final class Main {
                 () -> isTerminal && errorsGoToOutput() ? TERMINAL_COLUMNS : 0);
         Map<String, String> environment = new HashMap<>(System.getenv());
         CallerLocale.restore(environment);
-        String invalid = ProcessText.firstInvalid(args, environment, List.of("RAFTCTL_", "ETCDCTL_"));
+        // 'watch' sets RAFTCTL_KEY for its command, to any key that a client has written
+        String invalid = ProcessText.firstInvalid(args, environment, "RAFTCTL_(?!KEY$).*|ETCDCTL_.*");
         if (invalid != null) {
             err.message(Printable.line("raftctl: invalid_text: " + ProcessText.refusal(invalid,
                     "convert it to UTF-8, or pass such a value with 'put --file', and such a key with 'txn'")));

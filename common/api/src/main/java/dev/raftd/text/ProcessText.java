@@ -1,6 +1,5 @@
 package dev.raftd.text;
 
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -11,15 +10,15 @@ public final class ProcessText {
 
     /// Names the first such text without its value, which may be a secret; null if there is none.
     ///
-    /// @param prefixes how the names of the program's own variables begin
-    public static @Nullable String firstInvalid(String[] arguments, Map<String, String> variables, List<String> prefixes) {
+    /// @param ownNames a regular expression for the variables that the program reads
+    public static @Nullable String firstInvalid(String[] arguments, Map<String, String> variables, String ownNames) {
         for (int i = 0; i < arguments.length; i++) {
             if (isInvalid(arguments[i])) {
                 return "argument " + (i + 1);
             }
         }
         for (Map.Entry<String, String> variable : variables.entrySet()) {
-            if (isInvalid(variable.getValue()) && prefixes.stream().anyMatch(variable.getKey()::startsWith)) {
+            if (isInvalid(variable.getValue()) && variable.getKey().matches(ownNames)) {
                 return "the variable " + variable.getKey();
             }
         }

@@ -22,27 +22,29 @@ import org.jspecify.annotations.Nullable;
 final class StrictReader extends Reader {
     /// UTF-32LE precedes UTF-16LE, whose mark is a prefix of its own.
     private static final List<Charset> ENCODINGS = List.of(UTF_8, UTF_32LE, UTF_32BE, UTF_16LE, UTF_16BE);
+    static final int BLOCK_SIZE = 8192;
 
     private final InputStream in;
     private final String source;
     private final ByteBuffer bytes;
-    private final CharBuffer chars;
+    private final CharBuffer chars = CharBuffer.allocate(BLOCK_SIZE).flip();
     private @Nullable CharsetDecoder decoder;
     private boolean atEnd;
     private long charCount;
     private long line = 1;
 
+    /// @param blockBytes the most bytes to read at once. Nothing is returned if the first ones that arrive are invalid.
     StrictReader(InputStream in, String source, int blockBytes) {
         this.in = in;
         this.source = source;
         bytes = ByteBuffer.allocate(blockBytes).flip();
-        chars = CharBuffer.allocate(blockBytes).flip();
     }
 
     @Override
     public int read(char[] target, int offset, int length) throws IOException {
         if (decoder == null) {
             decoder = encoding().newDecoder();
+            checkFirstBytes(decoder);
         }
         while (!chars.hasRemaining() && !decodeBlock(decoder)) {
             if (atEnd) {
@@ -73,6 +75,16 @@ final class StrictReader extends Reader {
             }
         }
         return UTF_8;
+    }
+
+    private void checkFirstBytes(CharsetDecoder strict) throws InvalidTextException {
+        bytes.mark();
+        while (decodeBlock(strict)) {
+            chars.limit(0);
+        }
+        bytes.reset();
+        charCount = 0;
+        line = 1;
     }
 
     /// Returns false if the bytes hold no complete character.

@@ -9,7 +9,6 @@ import java.io.UncheckedIOException;
 
 /// Opens text that a user has written. See the package description for its guarantees.
 public final class TextInput extends LineNumberReader {
-    private static final int BLOCK_BYTES = 8192;
     private static final int SCRIPT_BLOCK_BYTES_MAX = 64 << 20;
 
     private TextInput(InputStream in, String source, int blockBytes) {
@@ -20,19 +19,19 @@ public final class TextInput extends LineNumberReader {
     ///
     /// @param source the name of the input in error messages, such as a path or `standard input`
     public static TextInput of(InputStream in, String source) {
-        return new TextInput(in, source, BLOCK_BYTES);
+        return new TextInput(in, source, StrictReader.BLOCK_SIZE);
     }
 
-    /// Like [#of], but decodes all bytes that have already arrived as one block, so that a file with invalid bytes runs no command.
+    /// Like [#of], but first checks all bytes that have already arrived, so that a file with invalid bytes runs no command.
     public static TextInput ofScript(InputStream in, String source) throws IOException {
-        return new TextInput(in, source, Math.clamp(in.available(), BLOCK_BYTES, SCRIPT_BLOCK_BYTES_MAX));
+        return new TextInput(in, source, Math.clamp(in.available(), StrictReader.BLOCK_SIZE, SCRIPT_BLOCK_BYTES_MAX));
     }
 
     /// Returns the whole text, without the byte order mark.
     ///
     /// @param source the name of the input in error messages
     public static String decode(byte[] bytes, String source) throws InvalidTextException {
-        try (Reader text = new StrictReader(new ByteArrayInputStream(bytes), source, BLOCK_BYTES)) {
+        try (Reader text = new StrictReader(new ByteArrayInputStream(bytes), source, StrictReader.BLOCK_SIZE)) {
             return text.readAllAsString();
         } catch (InvalidTextException e) {
             throw e;

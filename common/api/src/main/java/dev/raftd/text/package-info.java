@@ -1,5 +1,5 @@
 /// Reads the text that users write: configuration files, scripts, transactions, imports and arguments. [PrintedCommand] quotes the
-/// commands that users paste.
+/// commands that users paste, and [DurationText] formats durations.
 ///
 ///     String yaml = TextInput.decode(bytes, "etcd.yml");
 ///     try (TextInput script = TextInput.ofScript(System.in, "standard input")) {

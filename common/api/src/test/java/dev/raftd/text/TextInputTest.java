@@ -7,9 +7,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.Charset;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
@@ -55,6 +57,18 @@ class TextInputTest {
         assertThat(text.readLine()).isEqualTo("two");
         assertThatThrownBy(text::readLine).isInstanceOf(InvalidTextException.class)
                 .hasMessage("f, line 3: 0xe9 is not valid UTF-8; save the text as UTF-8");
+    }
+
+    @Test
+    void longScriptNeedsLittleMoreMemoryThanItsBytes() throws IOException {
+        byte[] bytes = "put k v\n".repeat(1 << 20).getBytes(UTF_8);
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        long before = threads.getCurrentThreadAllocatedBytes();
+        TextInput script = TextInput.ofScript(new ByteArrayInputStream(bytes), "f");
+
+        assertThat(script.readLine()).isEqualTo("put k v");
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(2L * bytes.length);
+        assertThat(script.lines().count()).isEqualTo((1 << 20) - 1);
     }
 
     @Test

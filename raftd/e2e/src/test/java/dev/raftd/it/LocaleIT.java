@@ -101,6 +101,11 @@ final class LocaleIT {
     }
 
     @Test
+    void theKeyThatAWatchPassesToItsCommandIsNotRefused() throws Exception {
+        assertThat(output("RAFTCTL_KEY=caf\ufffd raftctl help put")).contains("Usage");
+    }
+
+    @Test
     void aTransactionReachesAKeyWithTheReplacementCharacter() throws Exception {
         assertThat(output("""
                 export RAFTCTL_USER=root:pässwort

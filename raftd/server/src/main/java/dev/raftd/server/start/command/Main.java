@@ -47,7 +47,7 @@ public final class Main {
         Locale.setDefault(Locale.ROOT);
         String invalid = ProcessText.isInvalid(System.getProperty("user.dir"))
                 ? "the path of the working directory"
-                : ProcessText.firstInvalid(args, System.getenv(), List.of("RAFTD_", "ETCD_", "AWS_"));
+                : ProcessText.firstInvalid(args, System.getenv(), "(RAFTD|ETCD|AWS)_.*");
         if (invalid != null) {
             System.err.println("raftd: usage: " + ProcessText.refusal(invalid, "convert it to UTF-8"));
             StopSignal.exit(ExitStatus.USAGE);
