@@ -3,21 +3,19 @@ package dev.raftd.tls;
 import java.io.IOException;
 import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
-import java.security.Provider;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
-import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.jspecify.annotations.Nullable;
 
 /// The keys and signatures that a certificate may have.
@@ -25,24 +23,18 @@ final class Algorithms {
     private static final int RSA_BITS_MIN = 1_024;
     /// Larger keys would let any client keep a processor busy.
     private static final int RSA_BITS_MAX = 8_192;
-    private static final String P224 = "1.3.132.0.33";
     private static final String RSA = "1.2.840.113549.1.1.1";
     /// Ed25519, P-256, P-384 and P-521.
     private static final Set<String> CURVES = Set.of("1.3.101.112", "1.2.840.10045.3.1.7", "1.3.132.0.34", "1.3.132.0.35");
     private static final Pattern SIGNATURES = Pattern.compile("SHA(256|384|512)with(RSA|ECDSA)|Ed25519");
     private static final Map<String, Integer> PSS_SALT_BYTES = Map.of("SHA-256", 32, "SHA-384", 48, "SHA-512", 64);
 
-    /// Only for the curve that the JDK lacks, because it is slow to load.
-    private static final class BouncyCastle {
-        static final Provider PROVIDER = new BouncyCastleProvider();
-    }
-
     private Algorithms() {}
 
     /// The identifier of the key's curve, or else of its algorithm.
     private static String type(PublicKey key) {
-        List<ASN1Encodable> algorithm = Der.elements(Der.elements(Der.parse(key.getEncoded())).getFirst());
-        return Der.oid(algorithm.getLast() instanceof ASN1ObjectIdentifier curve ? curve : algorithm.getFirst());
+        AlgorithmIdentifier algorithm = SubjectPublicKeyInfo.getInstance(key.getEncoded()).getAlgorithm();
+        return (algorithm.getParameters() instanceof ASN1ObjectIdentifier curve ? curve : algorithm.getAlgorithm()).getId();
     }
 
     /// Requires a key that can sign a handshake.
@@ -51,9 +43,7 @@ final class Algorithms {
     }
 
     static void requireCaKey(X509Certificate ca, boolean isTrusted) throws TlsFault.Refusal {
-        if (!type(ca.getPublicKey()).equals(P224)) {
-            requireKey(ca, isTrusted ? Integer.MAX_VALUE : RSA_BITS_MAX);
-        }
+        requireKey(ca, isTrusted ? Integer.MAX_VALUE : RSA_BITS_MAX);
     }
 
     private static void requireKey(X509Certificate certificate, int rsaBitsMax) throws TlsFault.Refusal {
@@ -83,7 +73,7 @@ final class Algorithms {
                     "is signed with " + Certificates.printable(name) + ", which is insecure or unsupported", "sign it again with SHA-256");
         }
         try {
-            Signature signature = type(key).equals(P224) ? Signature.getInstance(name, BouncyCastle.PROVIDER) : Signature.getInstance(name);
+            Signature signature = Signature.getInstance(name);
             if (pss != null) {
                 signature.setParameter(pss);
             }

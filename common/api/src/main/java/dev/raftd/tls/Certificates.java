@@ -1,28 +1,28 @@
 package dev.raftd.tls;
 
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
-import org.bouncycastle.asn1.ASN1BMPString;
-import org.bouncycastle.asn1.ASN1Encodable;
-import org.bouncycastle.asn1.ASN1IA5String;
-import org.bouncycastle.asn1.ASN1NumericString;
-import org.bouncycastle.asn1.ASN1PrintableString;
-import org.bouncycastle.asn1.ASN1Set;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.ASN1String;
-import org.bouncycastle.asn1.ASN1T61String;
-import org.bouncycastle.asn1.ASN1UTF8String;
+import org.bouncycastle.asn1.x500.AttributeTypeAndValue;
+import org.bouncycastle.asn1.x500.RDN;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
 import org.jspecify.annotations.Nullable;
 
 /// The names in a certificate, read as etcd reads them.
 public final class Certificates {
     private static final int NAME_CHARS_MAX = 100;
-    private static final String COMMON_NAME = "2.5.4.3";
     private static final Pattern LABEL = Pattern.compile("\\w[-\\w]*");
 
     private Certificates() {}
@@ -30,63 +30,60 @@ public final class Certificates {
     /// The subject's last common name; empty if it has none.
     public static String commonName(X509Certificate certificate) {
         String name = "";
-        for (List<ASN1Encodable> attribute : attributes(certificate.getSubjectX500Principal())) {
-            if (Der.oid(attribute.getFirst()).equals(COMMON_NAME) && attribute.getLast() instanceof ASN1String text) {
-                name = text.getString();
+        for (RDN part : X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()).getRDNs()) {
+            for (AttributeTypeAndValue attribute : part.getTypesAndValues()) {
+                if (attribute.getType().equals(BCStyle.CN) && attribute.getValue() instanceof ASN1String text) {
+                    name = text.getString();
+                }
             }
         }
         return name;
     }
 
-    /// Pairs of a type and a value.
-    private static List<List<ASN1Encodable>> attributes(X500Principal name) {
-        return Der.elements(Der.parse(name.getEncoded())).stream().flatMap(part -> Stream.of(ASN1Set.getInstance(part).toArray()))
-                .map(Der::elements).toList();
-    }
-
-    /// Whether all values of a name are texts whose characters suit their types.
-    static boolean isWellFormed(X500Principal name) {
-        try {
-            return attributes(name).stream().allMatch(attribute -> switch (attribute.getLast()) {
-                case ASN1PrintableString text ->
-                    ASN1PrintableString.isPrintableString(text.getString().replace('*', ' ').replace('&', ' '));
-                case ASN1IA5String text -> ASN1IA5String.isIA5String(text.getString());
-                case ASN1NumericString text -> ASN1NumericString.isNumericString(text.getString());
-                case ASN1UTF8String text -> text.getString() != null; // throws unless it is UTF-8
-                case ASN1T61String _,ASN1BMPString _ -> true;
-                default -> false;
-            });
-        } catch (RuntimeException e) {
-            return false;
-        }
-    }
-
     /// The DNS names among the subject's alternative names (SAN), in lower case.
     public static List<String> dnsNames(X509Certificate certificate) {
-        return alternativeNames(certificate).filter(name -> name.type() == GeneralName.dNSName).map(AlternativeName::domain).toList();
+        return alternativeNames(certificate, GeneralName.dNSName).map(name -> name.getName().toString().toLowerCase(Locale.ROOT)).toList();
     }
 
     /// The IP addresses among the subject's alternative names.
     public static List<InetAddress> addresses(X509Certificate certificate) {
-        return alternativeNames(certificate).flatMap(name -> Stream.ofNullable(name.address())).toList();
+        return alternativeNames(certificate, GeneralName.iPAddress).flatMap(Certificates::address).toList();
     }
 
-    /// Whether the extended key usages allow a server to use the certificate; false if its extensions are malformed.
-    public static boolean canServe(X509Certificate certificate) {
+    private static Stream<InetAddress> address(GeneralName name) {
         try {
-            return CertificateRights.read(certificate).allows(Trust.Usage.SERVER);
-        } catch (RuntimeException e) {
-            return false;
+            return name.getName() instanceof ASN1OctetString bytes
+                    ? Stream.of(InetAddress.getByAddress(bytes.getOctets()))
+                    : Stream.empty();
+        } catch (UnknownHostException e) {
+            return Stream.empty();
         }
+    }
+
+    /// Whether the extended key usages allow a server to use the certificate.
+    public static boolean canServe(X509Certificate certificate) {
+        return Trust.Usage.SERVER.isAllowedBy(certificate);
     }
 
     /// None if the SAN is malformed; [Trust] refuses such a certificate.
-    private static Stream<AlternativeName> alternativeNames(X509Certificate certificate) {
+    private static Stream<GeneralName> alternativeNames(X509Certificate certificate, int type) {
         try {
-            return AlternativeName.of(certificate).stream();
+            return alternativeNames(certificate).stream().filter(name -> name.getTagNo() == type);
         } catch (RuntimeException e) {
             return Stream.empty();
         }
+    }
+
+    /// Throws if the SAN is malformed. The JDK would drop a whole SAN if it dislikes one entry.
+    static List<GeneralName> alternativeNames(X509Certificate certificate) {
+        byte[] names = extension(certificate, Extension.subjectAlternativeName);
+        return names == null ? List.of() : List.of(GeneralNames.getInstance(names).getNames());
+    }
+
+    /// The encoded value of an extension; null if the certificate lacks it.
+    static byte @Nullable [] extension(X509Certificate certificate, ASN1ObjectIdentifier id) {
+        byte[] wrapped = certificate.getExtensionValue(id.getId());
+        return wrapped == null ? null : ASN1OctetString.getInstance(wrapped).getOctets();
     }
 
     /// The address that a text spells; null for a name.
@@ -131,6 +128,10 @@ public final class Certificates {
 
     static String describe(X500Principal name) {
         return "'" + printable(name.getName()) + "'";
+    }
+
+    static String describe(GeneralName name) {
+        return "'" + printable(address(name).map(InetAddress::getHostAddress).findAny().orElseGet(name.getName()::toString)) + "'";
     }
 
     /// The innermost message of a parser's failure.

@@ -55,7 +55,7 @@ public final class JdkTls {
     }
 
     private static final class LenientFactory extends CertificateFactorySpi {
-        /// Lets the thousands of connections of one client share its certificates. Each handshake still verifies them.
+        /// Lets the thousands of connections of one client share its certificates. Each handshake still validates the path.
         private static final AtomicReferenceArray<@Nullable LenientCertificate> RECENT = new AtomicReferenceArray<>(31);
 
         private final CertificateFactory strict = LenientCertificate.strictFactory();

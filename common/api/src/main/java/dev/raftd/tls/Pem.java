@@ -135,9 +135,9 @@ public final class Pem {
         try {
             PrivateKeyInfo info = asPkcs8(ASN1Sequence.getInstance(block.der()));
             KeyFactory factory = keyFactory(info.getPrivateKeyAlgorithm());
-            if (factory.getAlgorithm().equals("RSA") && Der.elements(info.parsePrivateKey()).getLast() instanceof ASN1Sequence) {
+            RSAPrivateKey rsa = factory.getAlgorithm().equals("RSA") ? RSAPrivateKey.getInstance(info.parsePrivateKey()) : null;
+            if (rsa != null && rsa.getVersion().signum() > 0) {
                 // the JDK cannot use the further primes of a key
-                RSAPrivateKey rsa = RSAPrivateKey.getInstance(info.parsePrivateKey());
                 return factory.generatePrivate(new RSAPrivateKeySpec(rsa.getModulus(), rsa.getPrivateExponent()));
             }
             return factory.generatePrivate(new PKCS8EncodedKeySpec(info.getEncoded()));

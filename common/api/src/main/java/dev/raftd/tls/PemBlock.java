@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // blocks are never compared
 record PemBlock(String label, int line, boolean isEncrypted, boolean isCutOff, byte @Nullable [] content) {
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([^-]*)-----");
-    private static final Pattern BYTE_ORDER_MARK = Pattern.compile("^(\\xEF\\xBB\\xBF|\\xFF\\xFE|\\xFE\\xFF)");
+    private static final Pattern BYTE_ORDER_MARK = Pattern.compile("(?md)^(\\xEF\\xBB\\xBF|\\xFF\\xFE|\\xFE\\xFF)");
     private static final Pattern BLANKS = Pattern.compile("[ \\t\\r]");
 
     static List<PemBlock> all(byte[] file) {
-        // Windows may write UTF-16, and PEM has only ASCII
-        String text = BYTE_ORDER_MARK.matcher(new String(file, StandardCharsets.ISO_8859_1).replace("\0", "")).replaceFirst("");
+        // Windows may write UTF-16, and PEM has only ASCII; joined files have several marks
+        String text = BYTE_ORDER_MARK.matcher(new String(file, StandardCharsets.ISO_8859_1).replace("\0", "")).replaceAll("");
         List<String> lines = Stream.of(text.split("\n")).map(String::stripTrailing).toList();
         List<PemBlock> blocks = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {

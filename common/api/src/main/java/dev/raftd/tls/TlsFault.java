@@ -47,9 +47,13 @@ public enum TlsFault {
         return new Refusal(this, detail, next);
     }
 
+    Refusal refusal(String detail, String step) {
+        return new Refusal(this, detail, step);
+    }
+
     /// @param problem continues the certificate's name
     Refusal refusal(X509Certificate certificate, String problem, String step) {
-        return new Refusal(this, Certificates.describe(certificate) + " " + problem, step);
+        return refusal(Certificates.describe(certificate) + " " + problem, step);
     }
 
     /// The refusal among the causes of a failure; null if there is none.

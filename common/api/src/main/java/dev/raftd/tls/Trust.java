@@ -2,26 +2,38 @@ package dev.raftd.tls;
 
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/// Verifies certificates against a list of CAs by etcd's rules, and says why one is refused. The JDK's own rules differ from
-/// these in both directions, so they are not used. `CertificateDifferenceIT` compares the verdicts with etcd's.
+/// Verifies certificates against a list of CAs, and says why one is refused. `CertificateDifferenceIT` compares the verdicts with etcd's.
 public record Trust(List<X509Certificate> authorities) {
     /// The side of a connection that presents a certificate.
     public enum Usage {
         SERVER("serverAuth", "1.3.6.1.5.5.7.3.1"),
         CLIENT("clientAuth", "1.3.6.1.5.5.7.3.2");
 
+        private static final String ANY = "2.5.29.37.0";
+
         final String text;
-        final String oid;
+        private final String oid;
 
         Usage(String text, String oid) {
             this.text = text;
             this.oid = oid;
+        }
+
+        /// A certificate that lists no extended key usages allows all.
+        boolean isAllowedBy(X509Certificate certificate) {
+            try {
+                List<String> usages = certificate.getExtendedKeyUsage();
+                return usages == null || usages.isEmpty() || usages.contains(oid) || usages.contains(ANY);
+            } catch (CertificateParsingException e) {
+                return false;
+            }
         }
     }
 

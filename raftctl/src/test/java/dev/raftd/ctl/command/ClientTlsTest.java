@@ -12,6 +12,8 @@ import dev.raftd.ctl.command.Ctl.Run;
 import dev.raftd.tls.CertificateRequest;
 import dev.raftd.tls.ChainCheck;
 import dev.raftd.tls.Credentials;
+import dev.raftd.tls.Draft;
+import dev.raftd.tls.Offer;
 import dev.raftd.tls.Pem;
 import dev.raftd.tls.Trust;
 import java.io.IOException;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ClientTlsTest {
@@ -124,6 +127,28 @@ final class ClientTlsTest {
         assertThat(misnamed.requests()).noneMatch(request -> request.getTarget().contains("/v1"));
 
         assertThat(run(foreign, "alice", "--insecure-skip-tls-verify get k").out()).isEqualTo("v\n");
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.raftd.tls.OfferGenerator#essential")
+    void judgesTheChainOfAMember(Offer offer) throws IOException {
+        Files.writeString(dir.resolve("offer.crt"), Draft.pem(offer.sent));
+        Files.writeString(dir.resolve("offer.key"), offer.leaf.traditionalKeyPem());
+        Files.writeString(dir.resolve("trusted.crt"), Draft.pem(offer.trusted));
+        members.add(new FakeMember(0, new ChainCheck((_, _, _) -> {}).context(Draft.credentials(offer.sent))));
+        FakeMember member = members.getLast().on("GET /v1/kv/k", Samples.got(Bytes.utf8("v")));
+        Run run = run(member, "offer", "--cacert DIR/trusted.crt get k");
+        if (offer.reason() == null) {
+            assertThat(run).isEqualTo(new Run(0, "v\n", ""));
+        } else {
+            assertThat(run.err()).startsWith("raftctl: tls_failed: ").contains(offer.reason());
+        }
+    }
+
+    @Test
+    void aCaThatIsCommentedOutIsNotTrusted() throws IOException {
+        Files.writeString(dir.resolve("commented.crt"), Draft.ca(null).pem() + "# " + Files.readString(dir.resolve("ca.crt")));
+        assertThat(run(member(MEMBER.issue(CA)), "alice", "--cacert DIR/commented.crt get k").err()).contains("not signed by a trusted CA");
     }
 
     @ParameterizedTest

@@ -8,6 +8,9 @@ import dev.raftd.api.Paths;
 import dev.raftd.it.Dist;
 import dev.raftd.it.RealCluster;
 import dev.raftd.tls.ChainCheck;
+import dev.raftd.tls.Draft;
+import dev.raftd.tls.Offer;
+import dev.raftd.tls.OfferGenerator;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -108,7 +111,7 @@ final class CertificateDifferenceIT {
         List<Offer> offers = new OfferGenerator().scripted();
         try (ServerPair pair = trusting(offers)) {
             for (Offer offer : offers) {
-                String reason = offer.changes.getFirst().reason();
+                String reason = offer.reason();
                 String before = lastFailure(pair);
                 int faults = wrong.size();
                 expect(reason == null, pair, offer, side -> side.serves(offer.sent, TLS13));
@@ -127,7 +130,7 @@ final class CertificateDifferenceIT {
         List<Offer> offers = OfferGenerator.large();
         try (ServerPair pair = trusting(offers)) {
             for (Offer offer : offers) {
-                String reason = offer.changes.getFirst().reason();
+                String reason = offer.reason();
                 write("client.pem", Draft.pem(offer.sent) + offer.leaf.keyPem());
                 String put = "etcdctl put k v --cacert server.pem --cert client.pem --key client.pem --command-timeout "
                         + (reason == null ? "60s" : "2s") + " --endpoints https://127.0.0.1:";
@@ -252,7 +255,7 @@ final class CertificateDifferenceIT {
                 write("server.pem", Draft.pem(offer.sent));
                 write("server.key", offer.leaf.keyPem());
                 write("ca.pem", Draft.pem(offer.trusted));
-                String reason = offer.changes.getFirst().reason();
+                String reason = offer.reason();
                 String rest = " --endpoints https://127.0.0.1:" + pair.raftd.clientPort() + " put k v";
                 Dist.Result ours = shell("SSL_CERT_FILE=ca.pem '" + Dist.HOME.resolve("bin/raftctl") + "' --timeout 60s" + rest);
                 // etcdctl retries a refused handshake until its timeout

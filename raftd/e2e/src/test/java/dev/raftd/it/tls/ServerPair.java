@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.it.Dist;
 import dev.raftd.it.RealCluster;
 import dev.raftd.tls.ChainCheck;
+import dev.raftd.tls.Draft;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -61,8 +61,9 @@ public final class TlsSession {
     public HandshakeException failed(SSLException failure) {
         TlsFault.Refusal refusal = TlsFault.refusalIn(failure);
         X509Certificate other = presented;
-        if (refusal != null && other != null) {
-            return failures.add(remote, refusal, Certificates.describe(other));
+        if (refusal != null) {
+            // a malformed certificate is refused before it is presented
+            return failures.add(remote, refusal, other == null ? "" : Certificates.describe(other));
         }
         // the JDK has no types for these failures
         String text = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause).map(Throwable::getMessage).distinct()

@@ -18,6 +18,8 @@ import dev.raftd.server.network.tls.TlsSettings.TlsPort;
 import dev.raftd.server.network.tls.TlsSettings.Verification;
 import dev.raftd.tls.CertificateRequest;
 import dev.raftd.tls.Credentials;
+import dev.raftd.tls.Draft;
+import dev.raftd.tls.Offer;
 import dev.raftd.tls.Pem;
 import dev.raftd.tls.Trust.Usage;
 import java.io.ByteArrayOutputStream;
@@ -59,6 +61,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// The client port with TLS.
 final class TlsPortTest extends ServerTest {
@@ -110,6 +113,11 @@ final class TlsPortTest extends ServerTest {
     }
 
     private FailedHandshake assertRefused(Credentials as, String code) throws IOException {
+        assertNotServed(as);
+        return failure(code);
+    }
+
+    private void assertNotServed(Credentials as) throws IOException {
         String text;
         try {
             text = answer(connect(as));
@@ -117,7 +125,6 @@ final class TlsPortTest extends ServerTest {
             text = "";
         }
         assertThat(text).isEmpty();
-        return failure(code);
     }
 
     private FailedHandshake failure(String code) {
@@ -215,6 +222,28 @@ final class TlsPortTest extends ServerTest {
         assertServed(client);
         assertServed(pki.member("any", "*.example"));
         assertRefused(pki.member("alice.example"), "not_allowed");
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.raftd.tls.OfferGenerator#essential")
+    void judgesTheChainOfAClient(Offer offer) throws Exception {
+        Files.writeString(pki.caFile, Draft.pem(offer.trusted));
+        listen(pki.verification());
+        Credentials as = new Credentials(Draft.credentials(offer.sent).chain(),
+                Pem.privateKey(offer.leaf.traditionalKeyPem().getBytes(StandardCharsets.US_ASCII)));
+        if (offer.reason() == null) {
+            assertServed(as);
+        } else {
+            assertNotServed(as);
+            assertThat(TestPki.await(() -> tls.evidence().failures().stream().findFirst()).detail()).contains(offer.reason());
+        }
+    }
+
+    @Test
+    void aCaThatIsCommentedOutIsNotTrusted() throws Exception {
+        Files.writeString(pki.caFile, Draft.ca(null).pem() + "# " + Files.readString(pki.caFile));
+        listen(pki.verification());
+        assertRefused(client, "unknown_ca");
     }
 
     /// The client connects to an address, so it sends no server name.

@@ -1,4 +1,4 @@
-package dev.raftd.it.tls;
+package dev.raftd.tls;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,13 +6,13 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// What a client sends, and what the server trusts. Until it is changed, it is a valid chain with one intermediate CA.
-final class Offer {
+public final class Offer {
     final Draft root = Draft.ca(null);
     final Draft middle = Draft.ca(root);
-    final Draft leaf = new Draft(middle);
-    final List<Draft> sent = new ArrayList<>(List.of(leaf, middle));
-    final List<Draft> trusted = new ArrayList<>(List.of(root));
-    final List<Change> changes;
+    public final Draft leaf = new Draft(middle);
+    public final List<Draft> sent = new ArrayList<>(List.of(leaf, middle));
+    public final List<Draft> trusted = new ArrayList<>(List.of(root));
+    private final List<Change> changes;
 
     /// @param reason a part of raftd's message if this change alone makes both servers refuse; else null
     record Change(String name, String reason, Consumer<Offer> action) {}
@@ -20,6 +20,11 @@ final class Offer {
     Offer(List<Change> changes) {
         this.changes = changes;
         changes.forEach(change -> change.action.accept(this));
+    }
+
+    /// A part of the message with which the first change is refused; null if it is accepted.
+    public String reason() {
+        return changes.getFirst().reason();
     }
 
     /// Inserts a CA above the leaf.

@@ -1,7 +1,5 @@
-package dev.raftd.it.tls;
+package dev.raftd.tls;
 
-import dev.raftd.tls.Credentials;
-import dev.raftd.tls.Pem;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
@@ -36,6 +34,7 @@ import org.bouncycastle.asn1.DERSequence;
 import org.bouncycastle.asn1.DERSet;
 import org.bouncycastle.asn1.DERTaggedObject;
 import org.bouncycastle.asn1.DERUTF8String;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
@@ -44,14 +43,14 @@ import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /// A certificate that can be changed until it is encoded. It is assembled field by field, because builders refuse most of the cases.
-final class Draft {
+public final class Draft {
     private static final Provider BC = new BouncyCastleProvider();
     private static final AtomicInteger COUNT = new AtomicInteger();
     private static final Map<String, KeyPair> RSA_KEYS = new HashMap<>();
 
     Draft issuer;
     int version = 3;
-    BigInteger serial = BigInteger.valueOf(COUNT.incrementAndGet());
+    public BigInteger serial = BigInteger.valueOf(COUNT.incrementAndGet());
     ASN1Encodable subject = commonName(new DERUTF8String("c" + serial));
     /// Null for the issuer's subject.
     ASN1Encodable issuerName;
@@ -62,15 +61,15 @@ final class Draft {
     /// 0 for a signature without PSS.
     int saltBytes;
     boolean isForged;
-    final Map<ASN1ObjectIdentifier, ASN1Encodable> extensions = new LinkedHashMap<>();
+    public final Map<ASN1ObjectIdentifier, ASN1Encodable> extensions = new LinkedHashMap<>();
     private byte[] encoded;
 
     /// @param issuer null for a certificate that signs itself
-    Draft(Draft issuer) {
+    public Draft(Draft issuer) {
         this.issuer = issuer == null ? this : issuer;
     }
 
-    static Draft ca(Draft issuer) {
+    public static Draft ca(Draft issuer) {
         return new Draft(issuer).set(Extension.basicConstraints, true, new BasicConstraints(true));
     }
 
@@ -108,7 +107,7 @@ final class Draft {
         return this;
     }
 
-    Draft san(boolean isCritical, String list) {
+    public Draft san(boolean isCritical, String list) {
         return set(Extension.subjectAlternativeName, isCritical, sequence(names(list).toArray(ASN1Encodable[]::new)));
     }
 
@@ -158,7 +157,7 @@ final class Draft {
         if (version > 1) {
             fields.addFirst(new DERTaggedObject(0, new ASN1Integer(version - 1)));
         }
-        if (version > 1 && !extensions.isEmpty()) {
+        if (version > 2 && !extensions.isEmpty()) {
             fields.add(new DERTaggedObject(3, sequence(extensions.values().toArray(ASN1Encodable[]::new))));
         }
         DERSequence signed = sequence(fields.toArray(ASN1Encodable[]::new));
@@ -166,23 +165,35 @@ final class Draft {
         return sequence(signed, signer.getAlgorithmIdentifier(), new DERBitString(signer.getSignature())).getEncoded();
     }
 
-    String pem() {
+    public String pem() {
         if (encoded == null) {
             encoded = unchecked(this::encode);
         }
-        String body = Base64.getMimeEncoder(64, new byte[]{'\n'}).encodeToString(encoded);
-        return "-----BEGIN CERTIFICATE-----\n" + body + "\n-----END CERTIFICATE-----\n";
+        return block("CERTIFICATE", encoded);
     }
 
-    static String pem(List<Draft> all) {
+    private static String block(String label, byte[] der) {
+        String body = Base64.getMimeEncoder(64, new byte[]{'\n'}).encodeToString(der);
+        return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
+    }
+
+    public static String pem(List<Draft> all) {
         return all.stream().map(draft -> draft.pem()).collect(Collectors.joining());
     }
 
-    String keyPem() {
+    public String keyPem() {
         return new String(Pem.encode(keys.getPrivate()), StandardCharsets.US_ASCII);
     }
 
-    static Credentials credentials(List<Draft> chain) {
+    /// An RSA key as PKCS#1 and an ECDSA key as SEC1, as kubeadm and cfssl write them.
+    public String traditionalKeyPem() {
+        PrivateKeyInfo info = PrivateKeyInfo.getInstance(keys.getPrivate().getEncoded());
+        return keys.getPrivate() instanceof EdECKey
+                ? keyPem()
+                : block(keys.getPrivate().getAlgorithm() + " PRIVATE KEY", info.getPrivateKey().getOctets());
+    }
+
+    public static Credentials credentials(List<Draft> chain) {
         return new Credentials(unchecked(() -> Pem.certificates(pem(chain).getBytes(StandardCharsets.US_ASCII))),
                 chain.getFirst().keys.getPrivate());
     }

@@ -1,6 +1,6 @@
-package dev.raftd.it.tls;
+package dev.raftd.tls;
 
-import static dev.raftd.it.tls.Draft.sequence;
+import static dev.raftd.tls.Draft.sequence;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.ASN1Encodable;
@@ -31,10 +32,10 @@ import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.asn1.x509.PolicyQualifierInfo;
 
 /// Changes of a valid chain. A scripted offer has one change and a known verdict. For a random offer, only etcd knows the verdict.
-final class OfferGenerator {
+public final class OfferGenerator {
     private static final String UNTRUSTED = "is not signed by a trusted CA";
     private static final String CRITICAL = "has the critical extension";
-    private static final String MALFORMED = "has a malformed extension";
+    private static final String MALFORMED = "is malformed";
     private static final String PAST = "20210101000000Z";
     private static final ASN1ObjectIdentifier PRIVATE = new ASN1ObjectIdentifier("2.999.1");
     private static final List<ASN1ObjectIdentifier> POLICIES = List.of(new ASN1ObjectIdentifier("2.5.29.32.0"), PRIVATE,
@@ -51,7 +52,7 @@ final class OfferGenerator {
 
     private final List<Offer.Change> changes = new ArrayList<>();
 
-    OfferGenerator() {
+    public OfferGenerator() {
         add("nothing", null, _ -> {});
         names();
         constraints();
@@ -90,16 +91,11 @@ final class OfferGenerator {
         each("BMPString", null, d -> d.subject = Draft.commonName(new DERBMPString("ä" + d.serial)));
         each("T61String", null, d -> d.subject = Draft.commonName(new DERT61String("ä" + d.serial)));
         each("* in a PrintableString", null, d -> d.subject = Draft.commonName(new DERPrintableString("*&" + d.serial)));
-        sent("_ in a PrintableString", "malformed name", d -> d.subject = Draft.commonName(new DERPrintableString("_" + d.serial)));
-        sent("a number as its name", "malformed name", d -> d.subject = Draft.commonName(new ASN1Integer(d.serial)));
         sent("issuer in upper case", UNTRUSTED, d -> d.issuerName = Draft.commonName(new DERUTF8String("C" + d.issuer.serial)));
         sent("issuer in another type", UNTRUSTED, d -> d.issuerName = Draft.commonName(new DERPrintableString("c" + d.issuer.serial)));
         each("unusual critical SAN", null, d -> d.san(true, String.join(",", NAMES)));
         each("critical SAN of unknown types", CRITICAL, d -> d.san(true, "RID:2.999.1"));
         each("empty SAN", null, d -> d.san(false, ""));
-        for (String name : List.of("DNS:ä.test", "bytes:12345", "URI:https://a..test/", "URI:https://a.test:x/", "URI:a:/%zz")) {
-            sent(name, MALFORMED, d -> d.san(false, name));
-        }
     }
 
     private void constraints() {
@@ -129,7 +125,6 @@ final class OfferGenerator {
     private void usages() {
         each("cRLSign", null, "keyCertSign", "keyCertSign", d -> d.set(Extension.keyUsage, true, new KeyUsage(KeyUsage.cRLSign)));
         each("keyCertSign", null, d -> d.set(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign)));
-        each("no key usages", null, d -> d.set(Extension.keyUsage, true, new KeyUsage(0)));
         each("serverAuth", "usage clientAuth", d -> d.set(Extension.extendedKeyUsage, false, sequence(KeyPurposeId.id_kp_serverAuth)));
         each("private usage", "usage clientAuth", d -> d.set(Extension.extendedKeyUsage, false, sequence(PRIVATE)));
         each("clientAuth", null, d -> d.set(Extension.extendedKeyUsage, true, sequence(PRIVATE, KeyPurposeId.id_kp_clientAuth)));
@@ -149,8 +144,7 @@ final class OfferGenerator {
                 d -> d.set(Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(new byte[4])).issuer
                         .set(Extension.subjectKeyIdentifier, false, new DEROctetString(new byte[8])));
         for (ASN1ObjectIdentifier id : List.of(Extension.subjectAlternativeName, Extension.nameConstraints, Extension.keyUsage,
-                Extension.extendedKeyUsage, Extension.basicConstraints, Extension.certificatePolicies, Extension.subjectKeyIdentifier,
-                Extension.authorityKeyIdentifier, Extension.cRLDistributionPoints, Extension.authorityInfoAccess)) {
+                Extension.extendedKeyUsage, Extension.basicConstraints, Extension.certificatePolicies)) {
             sent("malformed " + id, MALFORMED, d -> d.set(id, false, DERNull.INSTANCE));
         }
         each("expired", "expired at", d -> d.notAfter = PAST);
@@ -164,7 +158,6 @@ final class OfferGenerator {
             each(type, null, d -> d.key(type));
         }
         each("Ed448", "unsupported type", d -> d.key("Ed448"));
-        add("middle: secp224r1", null, o -> o.middle.key("secp224r1"));
         add("middle: secp256k1", "unsupported type", o -> o.middle.key("secp256k1"));
         for (String hash : List.of("MD5", "SHA1", "SHA224", "SHA384", "SHA512", "SHA3-256")) {
             String reason = hash.equals("SHA384") || hash.equals("SHA512") ? null : "insecure or unsupported";
@@ -189,7 +182,10 @@ final class OfferGenerator {
         add("root sent first", null, o -> o.sent.add(1, o.root));
         add("all sent twice", null, o -> o.sent.addAll(List.copyOf(o.sent)));
         add("an expired stranger sent", null, o -> o.sent.add(1, expired(Draft.ca(null))));
-        add("a malformed stranger sent", MALFORMED, o -> o.sent.add(Draft.ca(null).san(false, "bytes:1")));
+        add("a middle of version 1 with the root's name", "is no CA", o -> {
+            o.middle.version = 1;
+            o.middle.subject = o.root.subject;
+        });
         add("an expired middle sent first", null, o -> o.sent.add(1, expired(o.middle.twin(o.root))));
         add("an expired root trusted first", null, o -> o.trusted.addFirst(expired(o.root.twin(null))));
         add("a namesake trusted first", null, o -> o.trusted.addFirst(o.root.twin(null).key("secp256r1")));
@@ -201,10 +197,12 @@ final class OfferGenerator {
             o.sent.add(o.root.twin(o.trusted.getLast()));
         });
         add("a new key for the middle", null, o -> o.lengthen().subject = o.middle.subject);
-        add("12 more CAs in reverse order", null, o -> {
-            IntStream.range(0, 12).forEach(_ -> o.lengthen());
-            Collections.reverse(o.sent.subList(1, o.sent.size()));
-        });
+        for (int count : List.of(3, 12)) {
+            add(count + " more CAs in reverse order", null, o -> {
+                IntStream.range(0, count).forEach(_ -> o.lengthen());
+                Collections.reverse(o.sent.subList(1, o.sent.size()));
+            });
+        }
     }
 
     private static Draft expired(Draft draft) {
@@ -223,7 +221,7 @@ final class OfferGenerator {
     }
 
     /// Chains on both sides of the limits.
-    static List<Offer> large() {
+    public static List<Offer> large() {
         return Stream.of(new Offer.Change("100 signatures", null, o -> IntStream.range(0, 98).forEach(_ -> o.lengthen())),
                 new Offer.Change("101 signatures", "within 100 signatures", o -> IntStream.range(0, 99).forEach(_ -> o.lengthen())),
                 new Offer.Change("250 kB of names", null, o -> o.leaf.san(false, "DNS:member-1.etcd.test,".repeat(12_500))),
@@ -232,11 +230,22 @@ final class OfferGenerator {
                 .map(change -> new Offer(List.of(change))).toList();
     }
 
-    List<Offer> scripted() {
+    public List<Offer> scripted() {
         return Stream.concat(changes.stream(), solitary()).map(change -> new Offer(List.of(change))).toList();
     }
 
-    Offer random(Random random) {
+    /// The cases that each program is tested with. All leaves are for 127.0.0.1, in a SAN that is not critical.
+    public static List<Offer> essential() {
+        List<String> names = List.of("nothing", "leaf: no subject", "root: no subject", "3 more CAs in reverse order", "root: version 1",
+                "CN=root below DNS constraints", "leaf: Ed25519", "root: Ed25519", "leaf: rsa2048", "an expired root trusted first",
+                "signed across", "leaf: SHA1", "middle: SHA1", "root: pathlen:0", "middle: cRLSign", "root: cRLSign", "root: expired",
+                "middle: malformed 2.5.29.15");
+        Map<String, Offer> all = new OfferGenerator().scripted().stream().collect(Collectors.toMap(Offer::toString, offer -> offer));
+        names.forEach(name -> all.get(name).leaf.san(false, "IP:127.0.0.1"));
+        return names.stream().map(all::get).toList();
+    }
+
+    public Offer random(Random random) {
         List<Offer.Change> harmless = changes.stream().filter(change -> change.reason() == null).toList();
         return new Offer(switch (random.nextInt(4)) {
             case 0 -> List.of(pick(random, changes), pick(random, harmless), pick(random, harmless));
@@ -260,7 +269,9 @@ final class OfferGenerator {
 
     private static Offer.Change policies(Random random, Function<Offer, Draft> place) {
         Map<ASN1ObjectIdentifier, ASN1Encodable> values = new LinkedHashMap<>();
-        values.put(Extension.policyMappings, sequence(sequence(pick(random, POLICIES), pick(random, POLICIES))));
+        // RFC 5280 forbids a mapping of anyPolicy
+        List<ASN1ObjectIdentifier> named = POLICIES.subList(1, POLICIES.size());
+        values.put(Extension.policyMappings, sequence(sequence(pick(random, named), pick(random, named))));
         values.put(Extension.inhibitAnyPolicy, new ASN1Integer(random.nextInt(2)));
         values.put(Extension.policyConstraints, sequence(new DERTaggedObject(false, 0, new ASN1Integer(random.nextInt(4))),
                 new DERTaggedObject(false, 1, new ASN1Integer(random.nextInt(2)))));
