@@ -86,6 +86,7 @@
 
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <errorprone.version>2.54.0</errorprone.version>
     <grpc.version>1.86.0</grpc.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -105,7 +106,6 @@
     <!-- After a change, write json-rules.txt again with .ci/kubernetes-json-rules. -->
     <kubernetes-proto.version>27.0.1</kubernetes-proto.version>
     <logback.version>1.6.10</logback.version>
-    <minio.version>9.0.4</minio.version>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.4</nullaway.version>
     <okhttp.version>5.5.1</okhttp.version>
@@ -139,17 +139,6 @@
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>io.github.java-diff-utils</groupId><artifactId>java-diff-utils</artifactId><version>${java-diff-utils.version}</version></dependency>
       <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-proto</artifactId><version>${kubernetes-proto.version}</version></dependency>
-      <dependency>
-        <groupId>io.minio</groupId><artifactId>minio</artifactId><version>${minio.version}</version>
-        <!-- The plain S3 calls need none of these, except OkHttp, which is present as okhttp-jvm. -->
-        <exclusions>
-          <exclusion><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId></exclusion>
-          <exclusion><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId></exclusion>
-          <exclusion><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId></exclusion>
-          <exclusion><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></exclusion>
-          <exclusion><groupId>com.squareup.okhttp3</groupId><artifactId>okhttp</artifactId></exclusion>
-        </exclusions>
-      </dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><version>${netty.version}</version></dependency>
@@ -167,6 +156,29 @@
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>${jose4j.version}</version></dependency>
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
+      <!-- The SDK sends its requests through OkHttp, and raftd uses neither its native library nor streams of events. -->
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>annotations</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>crt-core</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>eventstream</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>http-auth-aws-eventstream</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId><version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>annotations</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>crt-core</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>eventstream</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>http-auth-aws-eventstream</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>${junit.version}</version><scope>test</scope></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version><scope>test</scope></dependency>
       <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>${jetcd.version}</version><scope>test</scope></dependency>

@@ -81,6 +81,10 @@ s3:
   credentialsSecret: ""
   # A secret with the endpoint's CA in ca.crt.
   caSecret: ""
+  # Server-side encryption of the backup: AES256, aws:kms or aws:kms:dsse. Default: the bucket's.
+  sse: ""
+  # The id, ARN or alias of the key for aws:kms or aws:kms:dsse. Default: the key that S3 manages.
+  sseKmsKeyId: ""
 
 # The members' service account. They need one only to assume a role for S3.
 serviceAccount:

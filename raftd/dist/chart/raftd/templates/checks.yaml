@@ -101,6 +101,12 @@
 {{- end }}
 {{- end }}
 {{- end }}
+{{- if and .Values.s3.sse (not (hasPrefix "s3://" (.Values.backup.to | default ""))) }}
+{{- fail "s3.sse applies only to an s3:// URL in backup.to; set that, or remove s3.sse" }}
+{{- end }}
+{{- if and .Values.s3.sseKmsKeyId (not (hasPrefix "aws:kms" (.Values.s3.sse | default ""))) }}
+{{- fail "s3.sseKmsKeyId needs encryption with KMS; set s3.sse to aws:kms" }}
+{{- end }}
 {{- if and .Values.backup.to (not (regexMatch "^([0-9.]+(ns|us|ms|s|m|h|d))*$" (.Values.backup.retention | default ""))) }}
 {{- fail (printf "backup.retention is %q, which is no duration; use a value such as 12h or 7d" .Values.backup.retention) }}
 {{- end }}

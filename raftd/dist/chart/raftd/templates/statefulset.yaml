@@ -81,6 +81,12 @@ spec:
             {{- end }}
             {{- if hasPrefix "s3://" . }}
             {{- include "raftd.s3Args" $ | indent 12 }}
+            {{- with $.Values.s3.sse }}
+            - {{ print "--backup-s3-sse=" . | quote }}
+            {{- end }}
+            {{- with $.Values.s3.sseKmsKeyId }}
+            - {{ print "--backup-s3-sse-kms-key-id=" . | quote }}
+            {{- end }}
             {{- end }}
             {{- end }}
             {{- if include "raftd.followUrls" . }}

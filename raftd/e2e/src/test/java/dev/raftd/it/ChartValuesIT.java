@@ -70,6 +70,8 @@ final class ChartValuesIT {
             extraArgs={--force-new-cluster}           | cluster of its own
             backup.to=s3://a,serviceAccount.create=true                                       | no credentials
             backup.to=s3://a,s3.credentialsSecret=k,s3.endpoint=minio:9000                    | no URL
+            backup.to=s3://a,s3.credentialsSecret=k,s3.sseKmsKeyId=k                          | set s3.sse to aws:kms
+            s3.sse=AES256                                                                     | applies only to an s3:// URL
             backup.to=/backup,backup.claim=a,backup.retention=week                            | no duration
             backup.to=/backup,backup.claim=a,extraVolumes[0].persistentVolumeClaim.claimName=a | never starts
             restore.from=/restore,restore.claim=a,extraArgs={--data-dir=/d}                   | would not find
@@ -131,6 +133,13 @@ final class ChartValuesIT {
             """)
     void onlyAChosenOpenPortLetsACopyDropItsSourcesProtection(String values, boolean isAccepted) throws Exception {
         assertThat(shell("helm template $CHART --set " + values).contains("--i-accept-plaintext")).isEqualTo(isAccepted);
+    }
+
+    @Test
+    void onlyTheMembersGetTheOptionsForEncryption() throws Exception {
+        String render = "helm template $CHART --set s3.credentialsSecret=keys,backup.to=s3://a,restore.from=s3://a,s3.sse=aws:kms,";
+        assertThat(shell(render + "s3.sseKmsKeyId=alias/k")).containsOnlyOnce("--backup-s3-sse=aws:kms")
+                .containsOnlyOnce("--backup-s3-sse-kms-key-id=alias/k");
     }
 
     @Test

@@ -93,7 +93,7 @@ class ContinuousBackupIT {
             long revision = member.status().store().revision();
             awaitBackup(cluster, backup -> backup.problem() == null && backup.lagMillis() == 0 && backup.revision() == revision);
             assertThat(member.stop()).isZero();
-            assertThat(Files.readString(classes)).contains("ChunkWriter").doesNotContain("io.minio");
+            assertThat(Files.readString(classes)).contains("ChunkWriter").doesNotContain("software.amazon");
 
             List<Path> files = files(archive);
             Files.move(dir.resolve("node-1"), dir.resolve("lost"));

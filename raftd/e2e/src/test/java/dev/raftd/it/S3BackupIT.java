@@ -163,8 +163,9 @@ final class S3BackupIT {
             } finally {
                 s3.resume();
             }
-            // the library's only class that knows the address of a cloud's metadata service
-            assertThat(Files.readString(classes)).contains("S3Connection").doesNotContain("IamAwsProvider");
+            // the SDK's classes that search for keys or for a region, also at a metadata service
+            assertThat(Files.readString(classes)).contains("S3Connection").doesNotContain("InstanceProfileCredentialsProvider",
+                    "ContainerCredentialsProvider", "InstanceProfileRegionProvider", "EC2MetadataUtils");
 
             start(member);
             awaitBackup(member, backup -> backup.revision() == 4 && backup.problem() == null);

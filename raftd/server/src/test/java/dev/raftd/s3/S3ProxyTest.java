@@ -94,6 +94,22 @@ final class S3ProxyTest {
         assertThatThrownBy(this::write).hasMessageContaining("of HTTP_PROXY: the login failed");
     }
 
+    /// The test's proxy resolves no name. It refuses these tunnels, because they lack the login.
+    @ParameterizedTest
+    @CsvSource({"'', '', backups, backups.s3.us-east-1.amazonaws.com", "'', eu-west-1, a.b, s3.eu-west-1.amazonaws.com",
+            "https://s3.amazonaws.com, eu-west-1, backups, backups.s3.eu-west-1.amazonaws.com",
+            "'', cn-north-1, backups, backups.s3.cn-north-1.amazonaws.com.cn",
+            "https://oss-eu-west-1.aliyuncs.com, '', backups, backups.oss-eu-west-1.aliyuncs.com",
+            "https://s3-1.eu-west-1.elb.amazonaws.com, '', backups, s3-1.eu-west-1.elb.amazonaws.com"})
+    void bucketIsInTheHostOnlyWhereTheServerExpectsIt(String endpoint, String region, String bucket, String host) throws Exception {
+        variables.putAll(s3.variables());
+        variables.putAll(Map.of("AWS_ENDPOINT_URL_S3", endpoint, "AWS_REGION", region, "HTTPS_PROXY", "127.0.0.1:" + proxy.getLocalPort()));
+        try (ArchiveTarget target = new ArchiveAccess(_ -> "", variables).open("--backup-to", "s3://" + bucket)) {
+            assertThatThrownBy(() -> target.read("a")).hasMessageContaining("the login failed");
+        }
+        assertThat(tunnels).containsExactly(host + ":443");
+    }
+
     @Test
     void certificateMustNameTheServerBehindTheProxy() {
         variables.put("AWS_ENDPOINT_URL_S3", "https://other.test");
@@ -118,11 +134,11 @@ final class S3ProxyTest {
     private long tunnel(Socket client) throws IOException {
         try (client) {
             String head = readHead(client);
+            tunnels.add(head.split(" ", 3)[1]);
             client.getOutputStream().write(("HTTP/1.1 " + (head.contains(LOGIN) ? "200 OK" : "407 Login") + "\r\n\r\n").getBytes(UTF_8));
             if (!head.contains(LOGIN)) {
                 return 0;
             }
-            tunnels.add(head.split(" ", 3)[1]);
             URI target = head.startsWith("CONNECT sts.") ? sts.role().endpoint() : s3.url();
             try (Socket inner = tls.getSocketFactory().createSocket(client, InputStream.nullInputStream(), true);
                     Socket server = new Socket(InetAddress.getLoopbackAddress(), target.getPort())) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.raftd.server.lifecycle.archive.ArchiveTarget;
 import dev.raftd.server.lifecycle.archive.s3.S3Credentials;
 import dev.raftd.server.lifecycle.archive.s3.S3PodIdentity;
+import dev.raftd.server.lifecycle.archive.s3.S3Proxies;
 import dev.raftd.server.lifecycle.archive.s3.S3Target;
 import dev.raftd.server.lifecycle.archive.s3.S3WebIdentity;
 import dev.raftd.server.start.settings.ArchiveAccess;
@@ -34,7 +35,7 @@ final class S3WebIdentityTest {
     private volatile int minute;
     private StrictS3Server s3;
     private StsServer sts;
-    private S3WebIdentity identity;
+    private S3Credentials.KeySource identity;
     private S3Target target;
 
     @BeforeEach
@@ -42,7 +43,7 @@ final class S3WebIdentityTest {
         InstantSource clock = () -> START.plus(Duration.ofMinutes(minute));
         s3 = new StrictS3Server();
         sts = new StsServer(s3, dir.resolve("token"), clock);
-        identity = new S3WebIdentity(sts.role(), clock);
+        identity = S3WebIdentity.keys(sts.role(), S3Proxies.NONE, clock);
         target = new S3Target(s3.settings("paris", identity), StrictS3Server.TIMING);
     }
 

@@ -39,7 +39,8 @@ final class SignatureCheck {
         require(given.matches(), 403, "AccessDenied");
         String date = request.header("x-amz-date");
         if (!given.group("region").equals(region) || !date.startsWith(given.group("day"))) {
-            throw new S3Rejection(S3Reply.error(400, "AuthorizationHeaderMalformed", element("Region", region)));
+            throw new S3Rejection(S3Reply.xml(400, "Error", element("Code", "AuthorizationHeaderMalformed") + element("Region", region)
+                    + element("Message", "the region '" + given.group("region") + "' is wrong; expecting '" + region + "'")));
         }
         require(Duration.between(DATE.parse(date, Instant::from), Instant.now()).abs().toMinutes() < 15, 403, "RequestTimeTooSkewed");
         S3Credentials keys = known.get(given.group("key"));
@@ -55,8 +56,8 @@ final class SignatureCheck {
         String text = String.join("\n", "AWS4-HMAC-SHA256", date, given.group("scope"), sha256(canonical(request, signed).getBytes(UTF_8)));
         require(HexFormat.of().formatHex(hmac(key, text)).equals(given.group("signature")), 403, "SignatureDoesNotMatch");
 
-        require(Set.of("UNSIGNED-PAYLOAD", sha256(request.body)).contains(request.header("x-amz-content-sha256")), 400,
-                "XAmzContentSHA256Mismatch");
+        // stricter than Amazon, which also accepts an unsigned or a chunked body
+        require(sha256(request.body).equals(request.header("x-amz-content-sha256")), 400, "XAmzContentSHA256Mismatch");
         String md5 = Base64.getEncoder().encodeToString(MessageDigest.getInstance("MD5").digest(request.body));
         require(Set.of("", md5).contains(request.header("Content-MD5")), 400, "BadDigest");
         return keys.accessKey();

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
@@ -50,8 +51,15 @@ final class StrictBucket {
         return List.copyOf(objects.keySet());
     }
 
+    synchronized Map<String, String> metadata(String key) {
+        return objects.get(key).metadata();
+    }
+
     synchronized S3Reply execute(S3Operation operation, ReceivedRequest request, boolean mayList) throws Exception {
         require(request.key().getBytes(UTF_8).length <= 1_024, 400, "KeyTooLongError");
+        // unlike Amazon, and like many other servers, it knows none of the newer checksums
+        require(Stream.of("x-amz-checksum-", "x-amz-sdk-checksum-", "x-amz-trailer", "x-amz-te").map(request::headers).allMatch(Map::isEmpty),
+                501, "NotImplemented");
         return switch (operation) {
             case LIST -> list(request.query());
             case GET -> get(request, mayList);
@@ -115,8 +123,15 @@ final class StrictBucket {
     /// Requires a digest, as a bucket with Object Lock does.
     private static Stored content(ReceivedRequest request) {
         require(!request.header("Content-Length").isEmpty(), 411, "MissingContentLength");
-        require(!request.header("Content-MD5").isEmpty() || !request.headers("x-amz-checksum-").isEmpty(), 400, "InvalidRequest");
-        return new Stored(ByteString.copyFrom(request.body), request.headers("x-amz-meta-"));
+        require(!request.header("Content-MD5").isEmpty(), 400, "InvalidRequest");
+        return new Stored(ByteString.copyFrom(request.body), metadataOf(request));
+    }
+
+    /// Amazon returns the encryption of a file like its metadata, and rejects both on a part.
+    private static Map<String, String> metadataOf(ReceivedRequest request) {
+        Map<String, String> metadata = new HashMap<>(request.headers("x-amz-meta-"));
+        metadata.putAll(request.headers("x-amz-server-side-encryption"));
+        return metadata;
     }
 
     private String store(ReceivedRequest request, Stored object) {
@@ -129,12 +144,11 @@ final class StrictBucket {
         return object.etag();
     }
 
-    /// Unlike Amazon, and like many other servers, it knows no checksum algorithms.
     private S3Reply startUpload(ReceivedRequest request) {
         require(request.query().containsKey("uploads"), 405, "MethodNotAllowed");
-        require(request.headers("x-amz-checksum-").isEmpty() && request.headers("if-").isEmpty(), 501, "NotImplemented");
+        require(request.headers("if-").isEmpty(), 501, "NotImplemented");
         String id = UUID.randomUUID() + "+/=";
-        uploads.put(id, new Upload(request.key(), request.headers("x-amz-meta-"), new HashMap<>()));
+        uploads.put(id, new Upload(request.key(), metadataOf(request), new HashMap<>()));
         return S3Reply.xml(200, "InitiateMultipartUploadResult",
                 element("Bucket", request.bucket()) + element("Key", "<![CDATA[" + request.key() + "]]>") + element("UploadId", id));
     }
@@ -150,9 +164,7 @@ final class StrictBucket {
         Stored part = content(request);
         require(number >= 1 && number <= 10_000 && part.metadata().isEmpty(), 400, "InvalidArgument");
         uploads.get(uploadId(request)).parts().put(number, part);
-        S3Reply reply = S3Reply.text(200, "").with("ETag", part.etag());
-        request.headers("x-amz-checksum-").forEach(reply::with);
-        return reply;
+        return S3Reply.text(200, "").with("ETag", part.etag());
     }
 
     private S3Reply complete(ReceivedRequest request) throws Exception {

@@ -110,6 +110,11 @@ public final class StrictS3Server implements AutoCloseable {
         return bucket.keys();
     }
 
+    /// The headers that a download of the file has, with names in lower case.
+    public Map<String, String> metadata(String key) {
+        return bucket.metadata(key);
+    }
+
     public int count(S3Operation operation) {
         return counts.getOrDefault(operation, 0);
     }

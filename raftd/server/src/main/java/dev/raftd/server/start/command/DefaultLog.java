@@ -21,6 +21,8 @@ public final class DefaultLog extends ContextAwareBase implements Configurator {
 
     @Override
     public ExecutionStatus configure(LoggerContext loggers) {
+        // the SDK's debug lines contain session tokens, and its warnings quote the credentials file
+        loggers.getLogger("software.amazon.awssdk").setLevel(Level.OFF);
         if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null
                 || ClassLoader.getSystemResource(ClassicConstants.TEST_AUTOCONFIG_FILE) != null) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;

@@ -35,14 +35,11 @@ public final class ArchiveAccess {
     private static final Map<Setting<?>, List<String>> AWS_VARIABLES = Map.of(BACKUP_S3_ENDPOINT,
             List.of("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"), BACKUP_S3_REGION, List.of("AWS_REGION", "AWS_DEFAULT_REGION"),
             BACKUP_S3_ACCESS_KEY, List.of("AWS_ACCESS_KEY_ID"), BACKUP_S3_SECRET_KEY, List.of("AWS_SECRET_ACCESS_KEY"));
-    private static final String AMAZON = "https://s3.amazonaws.com";
     /// The domains of Amazon's separate partitions, by the first word of a region.
     private static final Map<String, String> DOMAINS = Map.of("cn", "amazonaws.com.cn", "eusc", "amazonaws.eu");
     /// A region for each partition that the global hosts do not serve.
     private static final Map<String, String> PARTITION_REGIONS = Map.of("aws-cn", "cn-north-1", "aws-us-gov", "us-gov-west-1", "aws-eusc",
             "eusc-de-east-1");
-    /// Servers other than Amazon's accept this region, unless they are configured otherwise.
-    private static final String DEFAULT_REGION = "us-east-1";
     private static final int PORT_MAX = 65_535;
     private static final String ROLE = "AWS_ROLE_ARN";
     private static final String TOKEN_FILE = "AWS_WEB_IDENTITY_TOKEN_FILE";
@@ -95,6 +92,10 @@ public final class ArchiveAccess {
     ///
     /// @param option the option or parameter that gave the location, for errors
     public ArchiveTarget open(String option, String location) throws UsageException {
+        return open(option, location, S3Settings.Encryption.DEFAULT);
+    }
+
+    ArchiveTarget open(String option, String location, S3Settings.Encryption encryption) throws UsageException {
         if (!isUrl(location)) {
             return new DirectoryTarget(OptionValues.pathAsGiven(option, location));
         }
@@ -117,14 +118,15 @@ public final class ArchiveAccess {
                     + "character; use names separated by single slashes");
         }
         URI server = endpoint();
-        return new S3Target(new S3Settings(server, region(server), bucket, prefix, keys(), authorities(), new S3Proxies(variables)));
+        return new S3Target(
+                new S3Settings(server, region(server), bucket, prefix, keys(), authorities(), new S3Proxies(variables), encryption));
     }
 
     URI endpoint() throws UsageException {
         String text = value(BACKUP_S3_ENDPOINT);
         if (!isSet(text)) {
             String region = isSet(value(BACKUP_S3_REGION)) ? givenRegion() : partitionRegion();
-            return isSet(region) ? amazon("s3", region) : URI.create(AMAZON);
+            return isSet(region) ? amazon("s3", region) : S3Settings.AMAZON;
         }
         return parseEndpoint(has(BACKUP_S3_ENDPOINT) ? "--backup-s3-endpoint" : "AWS_ENDPOINT_URL", text);
     }
@@ -147,11 +149,17 @@ public final class ArchiveAccess {
         }
     }
 
-    private @Nullable String region(URI server) throws UsageException {
-        if (!isSet(value(BACKUP_S3_REGION))) {
-            return server.toString().contains(".amazonaws.") ? null : DEFAULT_REGION;
+    /// Null to ask the server.
+    @Nullable
+    String region(URI server) throws UsageException {
+        if (isSet(value(BACKUP_S3_REGION))) {
+            return givenRegion();
         }
-        return givenRegion();
+        Matcher regional = Pattern.compile("(?:\\.|s3-)([a-z]{2,4}(-[a-z]+){1,2}-[0-9]+)(\\.vpce)?\\.amazonaws\\.").matcher(server.getHost());
+        if (server.getHost().matches("(.*\\.)?s3[.-].*") && regional.find()) {
+            return regional.group(1);
+        }
+        return server.getHost().contains(".amazonaws.") ? null : S3Settings.DEFAULT_REGION;
     }
 
     private String givenRegion() throws UsageException {
@@ -190,7 +198,7 @@ public final class ArchiveAccess {
         String access = value(BACKUP_S3_ACCESS_KEY);
         String secret = value(BACKUP_S3_SECRET_KEY);
         if (!isSet(access) && !isSet(secret) && isSet(variable(ROLE, TOKEN_FILE))) {
-            return new S3WebIdentity(role(), new S3Proxies(variables), InstantSource.system());
+            return S3WebIdentity.keys(role(), new S3Proxies(variables), InstantSource.system());
         }
         if (!isSet(access) && !isSet(secret) && isSet(variable(S3PodIdentity.URL))) {
             return podIdentity();

@@ -3,11 +3,14 @@ package dev.raftd.server.start.settings;
 import static dev.raftd.server.start.settings.OptionValues.check;
 import static dev.raftd.server.start.settings.SettingTable.BACKUP_RETENTION;
 import static dev.raftd.server.start.settings.SettingTable.BACKUP_S3_CREDENTIALS_FILE;
+import static dev.raftd.server.start.settings.SettingTable.BACKUP_S3_SSE;
+import static dev.raftd.server.start.settings.SettingTable.BACKUP_S3_SSE_KMS_KEY_ID;
 import static dev.raftd.server.start.settings.SettingTable.BACKUP_TO;
 
 import dev.raftd.server.base.exit.UsageException;
 import dev.raftd.server.lifecycle.archive.ArchiveSettings;
 import dev.raftd.server.lifecycle.archive.ArchiveTarget;
+import dev.raftd.server.lifecycle.archive.s3.S3Settings.Encryption;
 import dev.raftd.server.lifecycle.recover.MemberLaunch;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,10 +34,25 @@ final class BackupOptions {
         }
         ArchiveAccess access = new ArchiveAccess(setting -> Optional.ofNullable(sources.given(setting)).map(GivenValue::value).orElse(""),
                 sources.environment());
-        ArchiveTarget target = access.open("--backup-to", location);
+        ArchiveTarget target = access.open("--backup-to", location, encryption(sources, location));
         check(ArchiveAccess.isUrl(location) || !Path.of(target.location()).startsWith(dataDir), "--backup-to: " + target.location()
                 + " is in the data directory, and would be lost with it; use a directory on another disk, or s3://BUCKET/PREFIX");
         return new ArchiveSettings(target, retention);
+    }
+
+    private static Encryption encryption(Sources sources, String location) throws UsageException {
+        String given = sources.get(BACKUP_S3_SSE, "").strip();
+        String key = sources.get(BACKUP_S3_SSE_KMS_KEY_ID, "").strip();
+        String algorithm = given.isEmpty()
+                ? null
+                : ValueType.choice("ALGORITHM", "AES256", "aws:kms", "aws:kms:dsse").parser().parse("--backup-s3-sse", given);
+        check(algorithm == null || ArchiveAccess.isUrl(location), "--backup-s3-sse: raftd does not encrypt the directory " + location
+                + "; remove the option and use an encrypted disk, or use s3://BUCKET/PREFIX");
+        check(key.isEmpty() || (algorithm != null && algorithm.startsWith("aws:kms")),
+                "--backup-s3-sse-kms-key-id: the key '" + key + "' needs encryption with KMS; set --backup-s3-sse aws:kms");
+        check(key.matches("\\p{Graph}*"), "--backup-s3-sse-kms-key-id: '" + key + "' contains a space or a character that is not ASCII; "
+                + "use the key's id, its ARN, or alias/NAME");
+        return new Encryption(algorithm, key.isEmpty() ? null : key);
     }
 
     /// The variable of Amazon's tools from which the member takes a setting that has no value; null if there is none.

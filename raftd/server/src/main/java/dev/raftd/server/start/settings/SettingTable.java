@@ -259,6 +259,10 @@ public final class SettingTable {
             "File with the keys for S3, in the format of ~/.aws/credentials; a change takes effect at once (default: none)");
     static final Setting<String> BACKUP_S3_CA_FILE = add("backup-s3-ca-file", text("FILE"),
             "Certificates of the authorities that sign the S3 server's certificate (default: those of the Java runtime)");
+    static final Setting<String> BACKUP_S3_SSE = add("backup-s3-sse", text("ALGORITHM"),
+            "Server-side encryption of new files in S3: AES256, aws:kms or aws:kms:dsse (default: the bucket's)");
+    static final Setting<String> BACKUP_S3_SSE_KMS_KEY_ID = add("backup-s3-sse-kms-key-id", text("KEY"),
+            "Id, ARN or alias of the KMS key for --backup-s3-sse aws:kms or aws:kms:dsse (default: the key that S3 manages)");
 
     // The source of a copy.
     static final Setting<List<String>> FOLLOW = add("follow", list("URL"),

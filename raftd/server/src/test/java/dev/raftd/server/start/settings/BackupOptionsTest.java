@@ -3,10 +3,11 @@ package dev.raftd.server.start.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.raftd.s3.StrictS3Server;
 import dev.raftd.server.base.exit.UsageException;
 import dev.raftd.server.lifecycle.archive.ArchiveSettings;
+import dev.raftd.server.lifecycle.archive.ArchiveTarget;
 import dev.raftd.server.lifecycle.archive.s3.S3PodIdentity;
-import io.minio.Http;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +54,18 @@ final class BackupOptionsTest {
         assertThat(settings(KEYS, "--config-file=" + file).target().location()).isEqualTo("s3://bucket/a/b");
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', '', 1", "aes256, '', 1", "aws:kms, '', 1", "aws:kms, alias/raftd, 1", "aws:kms:dsse, arn:aws:kms:r:1:key/k, 6000000"})
+    void encryptionAppliesToSingleAndMultipartUploads(String algorithm, String key, int sizeBytes) throws Exception {
+        try (StrictS3Server s3 = new StrictS3Server();
+                ArchiveTarget target = settings(s3.variables(), "--backup-to=s3://backups", "--backup-s3-sse=" + algorithm,
+                        "--backup-s3-sse-kms-key-id=" + key).target()) {
+            assertThat(target.create("file", new byte[sizeBytes])).isTrue();
+            assertThat(s3.metadata("file").getOrDefault("x-amz-server-side-encryption", "")).isEqualTo(algorithm.replace("aes", "AES"));
+            assertThat(s3.metadata("file").getOrDefault("x-amz-server-side-encryption-aws-kms-key-id", "")).isEqualTo(key);
+        }
+    }
+
     @Test
     void missingKeysAreAnErrorInsteadOfAReasonToSearchForThem() {
         assertThatThrownBy(() -> settings(Map.of(), "--backup-to=s3://bucket", "--backup-s3-endpoint=http://127.0.0.1:9000"))
@@ -79,12 +92,18 @@ final class BackupOptionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"eu-west-1, bucket.s3.eu-west-1.amazonaws.com", "us-east-1, bucket.s3.us-east-1.amazonaws.com",
-            "cn-north-1, bucket.s3.cn-north-1.amazonaws.com.cn", "cn-northwest-1, bucket.s3.cn-northwest-1.amazonaws.com.cn",
-            "us-gov-east-1, bucket.s3.us-gov-east-1.amazonaws.com", "eusc-de-east-1, s3.eusc-de-east-1.amazonaws.eu"})
-    void regionChoosesTheHostOfABucket(String region, String host) throws Exception {
-        URI endpoint = new ArchiveAccess(_ -> "", Map.of("AWS_REGION", region)).endpoint();
-        assertThat(new Http.BaseUrl(endpoint.toString()).buildUrl(Http.Method.GET, "bucket", "key", region, null).host()).isEqualTo(host);
+    @CsvSource({"eu-west-1, s3.eu-west-1.amazonaws.com", "cn-north-1, s3.cn-north-1.amazonaws.com.cn",
+            "us-gov-east-1, s3.us-gov-east-1.amazonaws.com", "eusc-de-east-1, s3.eusc-de-east-1.amazonaws.eu"})
+    void regionChoosesTheHost(String region, String host) throws Exception {
+        assertThat(new ArchiveAccess(_ -> "", Map.of("AWS_REGION", region)).endpoint()).hasHost(host);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"s3.amazonaws.com,", "s3.eu-west-1.amazonaws.com, eu-west-1", "s3-eu-west-1.amazonaws.com, eu-west-1",
+            "s3-fips.dualstack.us-gov-east-1.amazonaws.com, us-gov-east-1", "s3.cn-north-1.amazonaws.com.cn, cn-north-1",
+            "bucket.vpce-1a-2b.s3.eu-west-1.vpce.amazonaws.com, eu-west-1", "minio.elb.eu-west-1.amazonaws.com,", "s3.test, us-east-1"})
+    void hostOfAmazonNamesTheRegion(String host, String region) throws Exception {
+        assertThat(new ArchiveAccess(_ -> "", Map.of()).region(URI.create("https://" + host))).isEqualTo(region);
     }
 
     @ParameterizedTest
@@ -119,6 +138,11 @@ final class BackupOptionsTest {
             --backup-to=s3://access:hunter2@bucket                        | the URL contains credentials
             --backup-to=s3://bucket --backup-s3-endpoint=127.0.0.1:9000   | '127.0.0.1:9000' is not a URL
             --backup-to=s3://bucket --backup-s3-credentials-file=/missing | cannot read the credentials file /missing
+            --backup-to=s3://bucket --backup-s3-sse=kms                   | 'kms' is not AES256 or aws:kms
+            --backup-to=s3://bucket --backup-s3-sse-kms-key-id=k          | set --backup-s3-sse aws:kms
+            --backup-to=s3://bucket --backup-s3-sse=AES256 --backup-s3-sse-kms-key-id=k  | set --backup-s3-sse aws:kms
+            --backup-to=s3://bucket --backup-s3-sse=aws:kms --backup-s3-sse-kms-key-id=ü | 'ü' contains a space or a character
+            --backup-to=/backup --backup-s3-sse=AES256                    | does not encrypt the directory /backup
             --backup-to=/backup --backup-retention=0s                     | must be 1s or more
             --backup-to=/backup --backup-retention=7                      | '7' is not a duration
             """)

@@ -5,10 +5,8 @@ import dev.raftd.tls.ChainCheck;
 import dev.raftd.tls.JdkTls;
 import dev.raftd.tls.SystemAuthorities;
 import dev.raftd.tls.Trust;
-import io.minio.Http;
-import io.minio.Signer;
-import io.minio.errors.MinioException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -18,12 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,28 +28,40 @@ import okhttp3.Authenticator;
 import okhttp3.Call;
 import okhttp3.ConnectionPool;
 import okhttp3.Credentials;
-import okhttp3.FormBody;
-import okhttp3.Headers;
 import okhttp3.HttpUrl;
+import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
 import okhttp3.Route;
+import okio.BufferedSink;
+import okio.Okio;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
+import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.core.client.builder.SdkSyncClientBuilder;
+import software.amazon.awssdk.http.AbortableInputStream;
+import software.amazon.awssdk.http.ContentStreamProvider;
+import software.amazon.awssdk.http.ExecutableHttpRequest;
+import software.amazon.awssdk.http.HttpExecuteRequest;
+import software.amazon.awssdk.http.HttpExecuteResponse;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.SdkHttpMethod;
+import software.amazon.awssdk.http.SdkHttpRequest;
+import software.amazon.awssdk.http.SdkHttpResponse;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.retries.DefaultRetryStrategy;
 
-/// Sends requests to one server, over a pool of connections. Follows no redirect. Thread-safe.
-///
-/// MinIO's library forms the URLs and the signatures. Its client is not used: it completes an upload with checksums that Amazon
-/// rejects, and does not expose the call that a timeout must cancel.
-final class S3Connection implements AutoCloseable {
+/// The SDK's HTTP client: OkHttp with raftd's rules for certificates, proxies and time limits. Follows no redirect. Thread-safe.
+final class S3Connection implements SdkHttpClient {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final int IDLE_CONNECTIONS_MAX = 64;
     private static final int IDLE_MINUTES = 5;
-    /// Extends the timeouts of a slow request.
+    /// Extends the timeouts for the completion of an upload, which can take the server minutes.
     private static final int SLOW_FACTOR = 8;
-    private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     /// Calls run on these threads, because an interrupt does not wake a caller that waits on a socket.
     private static final Executor CALLS = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("s3").factory());
 
@@ -66,9 +71,9 @@ final class S3Connection implements AutoCloseable {
 
         /// OkHttp also asks before it opens a tunnel. Any other call follows a rejection, because each request has the login.
         @Override
-        public Request authenticate(@Nullable Route route, Response response) throws S3Exception {
+        public Request authenticate(@Nullable Route route, Response response) throws S3Failure {
             if (!"OkHttp-Preemptive".equals(response.header("Proxy-Authenticate"))) {
-                throw new S3Exception(S3Exception.Kind.PERMANENT, "the login failed; check the user and the password");
+                throw new S3Failure(S3Failure.Kind.PERMANENT, "the login failed; check the user and the password");
             }
             return addTo(response.request());
         }
@@ -83,16 +88,42 @@ final class S3Connection implements AutoCloseable {
         }
     }
 
-    private final URI endpoint;
+    private static final class Body extends RequestBody {
+        private final ContentStreamProvider content;
+        private final long length;
+
+        Body(ContentStreamProvider content, long length) {
+            this.content = content;
+            this.length = length;
+        }
+
+        /// The SDK has already set and signed the header.
+        @Override
+        public @Nullable MediaType contentType() {
+            return null;
+        }
+
+        @Override
+        public long contentLength() {
+            return length;
+        }
+
+        @Override
+        public void writeTo(BufferedSink sink) throws IOException {
+            sink.write(Okio.source(content.newStream()), length);
+        }
+    }
+
     private final S3Proxies proxies;
     private final OkHttpClient http;
     private final OkHttpClient slowHttp;
 
     /// @param authorities empty to trust the system's authorities
-    S3Connection(URI endpoint, List<X509Certificate> authorities, S3Proxies proxies, S3Timing timing) throws IOException {
-        this.endpoint = endpoint;
+    S3Connection(List<X509Certificate> authorities, S3Proxies proxies, S3Timing timing) {
         this.proxies = proxies;
         OkHttpClient.Builder builder = new OkHttpClient.Builder().followRedirects(false)
+                // null leaves a request without a proxy variable to Java's own settings
+                .proxy(proxies == S3Proxies.NONE ? Proxy.NO_PROXY : null)
                 // with HTTP/2, one stalled connection would stall all calls
                 .protocols(List.of(Protocol.HTTP_1_1))
                 .connectionPool(new ConnectionPool(IDLE_CONNECTIONS_MAX, IDLE_MINUTES, TimeUnit.MINUTES))
@@ -113,61 +144,45 @@ final class S3Connection implements AutoCloseable {
         builder.sslSocketFactory(check.context(null).getSocketFactory(), check).hostnameVerifier((_, _) -> true);
     }
 
-    /// Null unless the endpoint is one of Amazon's and names a region.
-    @Nullable
-    String endpointRegion() throws S3Exception {
-        return baseUrl().region();
+    /// Sets all that the SDK would otherwise take from `~/.aws`, from variables or from a metadata service.
+    <B extends AwsClientBuilder<B, ?> & SdkSyncClientBuilder<B, ?>> B configure(B client, URI endpoint, String region) {
+        // the SDK parses these files even if it is given other profiles, and fails on lines that the aws command accepts
+        System.setProperty("aws.configFile", "/dev/null");
+        System.setProperty("aws.sharedCredentialsFile", "/dev/null");
+        return client.httpClient(this).endpointOverride(endpoint).region(Region.of(region)).defaultsMode(DefaultsMode.LEGACY)
+                .credentialsProvider(AnonymousCredentialsProvider.create()).fipsEnabled(false).dualstackEnabled(false)
+                .overrideConfiguration(sdk -> sdk.retryStrategy(DefaultRetryStrategy.doNotRetry()));
     }
 
-    private Http.BaseUrl baseUrl() throws S3Exception {
-        try {
-            return new Http.BaseUrl(endpoint.toString());
-        } catch (IllegalArgumentException e) {
-            throw new S3Exception(S3Exception.Kind.PERMANENT, e.getMessage() + "; check --backup-s3-endpoint");
-        }
+    @Override
+    public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
+        return new ExecutableHttpRequest() {
+            @Override
+            public HttpExecuteResponse call() throws IOException {
+                Response response = send(request.httpRequest(), request.contentStreamProvider().orElse(InputStream::nullInputStream));
+                return HttpExecuteResponse.builder().responseBody(AbortableInputStream.create(response.body().byteStream()))
+                        .response(SdkHttpResponse.builder().statusCode(response.code()).headers(response.headers().toMultimap()).build())
+                        .build();
+            }
+
+            /// The SDK aborts a request only for its own time limits, which are off.
+            @Override
+            public void abort() {}
+        };
     }
 
-    S3Response send(S3Request request, String bucket, String region, S3Credentials keys) throws IOException {
-        try {
-            return route(request.isSlow ? slowHttp : http, sign(request, bucket, region, keys));
-        } catch (MinioException | IllegalArgumentException e) {
-            throw new S3Exception(S3Exception.Kind.PERMANENT, S3Exception.oneLine("the request is invalid: " + e.getMessage()));
-        }
-    }
-
-    private Request sign(S3Request request, String bucket, String region, S3Credentials keys) throws MinioException, S3Exception {
-        Http.Method method = Http.Method.valueOf(request.method);
-        HttpUrl url = baseUrl().buildUrl(method, bucket, request.key, region, new Http.QueryParameters(request.query));
-        boolean hasBody = method == Http.Method.PUT || method == Http.Method.POST;
-        String bodyHash = HexFormat.of().formatHex(request.bodyDigest("SHA-256"));
-        Request.Builder builder = new Request.Builder().url(url)
-                .method(request.method, hasBody ? RequestBody.create(request.body, null, 0, request.bodyLength) : null)
-                .header("Host", url.uri().getRawAuthority()).header("User-Agent", "raftd")
-                // the offset of a resumed download counts the stored bytes
-                .header("Accept-Encoding", "identity")
-                .header("x-amz-date", DATE.format(Instant.now())).header("x-amz-content-sha256", bodyHash);
-        request.headers.forEach(builder::header);
-        if (keys.sessionToken() != null) {
-            builder.header("x-amz-security-token", keys.sessionToken());
-        }
-        return Signer.signV4S3(builder.build(), region, keys.accessKey(), keys.secretKey(), bodyHash);
-    }
-
-    /// Posts a form to the endpoint, without a signature.
-    S3Response post(Map<String, String> form) throws IOException {
-        FormBody.Builder body = new FormBody.Builder();
-        form.forEach(body::add);
-        return route(http, new Request.Builder().url(endpoint.toString()).post(body.build()).build());
-    }
-
-    /// Reads the endpoint, without a signature and without any proxy.
-    S3Response getDirectly(Map<String, String> headers) throws IOException {
-        return execute(http.newBuilder().proxy(Proxy.NO_PROXY).build()
-                .newCall(new Request.Builder().url(endpoint.toString()).headers(Headers.of(headers)).build()));
+    private Response send(SdkHttpRequest head, ContentStreamProvider content) throws IOException {
+        // the offset of a resumed download counts the stored bytes
+        Request.Builder request = new Request.Builder().url(head.getUri().toString()).header("Accept-Encoding", "identity");
+        head.forEachHeader((name, values) -> values.forEach(value -> request.addHeader(name, value)));
+        long length = head.firstMatchingHeader("Content-Length").map(Long::parseLong).orElse(0L);
+        boolean isPost = head.method() == SdkHttpMethod.POST;
+        request.method(head.method().name(), isPost || head.method() == SdkHttpMethod.PUT ? new Body(content, length) : null);
+        return route(isPost && head.rawQueryParameters().containsKey("uploadId") ? slowHttp : http, request.build());
     }
 
     /// Chooses the proxy for each request, because Amazon's host depends on the bucket and its region.
-    private S3Response route(OkHttpClient client, Request request) throws IOException {
+    private Response route(OkHttpClient client, Request request) throws IOException {
         String selected = proxies.select(request.isHttps(), request.url().host(), request.url().port());
         if (selected.isEmpty()) {
             return execute(client.newCall(request));
@@ -175,7 +190,7 @@ final class S3Connection implements AutoCloseable {
         String variable = request.isHttps() ? "HTTPS_PROXY" : "HTTP_PROXY";
         HttpUrl proxy = HttpUrl.parse(selected);
         if (proxy == null || proxy.isHttps()) {
-            throw new S3Exception(S3Exception.Kind.PERMANENT, variable + " is '" + selected.replaceFirst("(?s)//.*@", "//(hidden)@")
+            throw new S3Failure(S3Failure.Kind.PERMANENT, variable + " is '" + selected.replaceFirst("(?s)//.*@", "//(hidden)@")
                     + "'; use http://[USER:PASSWORD@]HOST[:PORT], or add " + request.url().host() + " to NO_PROXY");
         }
         ProxyLogin login = new ProxyLogin(proxy);
@@ -187,13 +202,13 @@ final class S3Connection implements AutoCloseable {
             if (Thread.currentThread().isInterrupted()) {
                 throw e;
             }
-            S3Exception failure = S3Exception.of(e, variable);
-            throw new S3Exception(failure.kind(),
+            S3Failure failure = S3Failure.of(e, variable);
+            throw new S3Failure(failure.kind(),
                     "through the proxy " + proxy.host() + ":" + proxy.port() + " of " + variable + ": " + failure.getMessage());
         }
     }
 
-    private static S3Response execute(Call call) throws IOException {
+    private static Response execute(Call call) throws IOException {
         CompletableFuture<Response> pending = CompletableFuture.supplyAsync(() -> {
             try {
                 return call.execute();
@@ -202,8 +217,7 @@ final class S3Connection implements AutoCloseable {
             }
         }, CALLS);
         try {
-            Response response = pending.get();
-            return new S3Response(response.code(), response.headers().toMultimap(), response.body().byteStream());
+            return pending.get();
         } catch (InterruptedException e) {
             call.cancel();
             Uncaught.whenComplete(pending, (late, _) -> Optional.ofNullable(late).ifPresent(Response::close));

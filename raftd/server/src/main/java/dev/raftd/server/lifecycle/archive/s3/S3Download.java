@@ -6,29 +6,44 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
 /// The content of a file in S3. After a broken connection, it continues with the next byte of the same version. Confined to one thread.
 final class S3Download extends InputStream {
     private static final int PARTIAL_CONTENT = 206;
     private static final Pattern CONTENT_RANGE = Pattern.compile("bytes (\\d{1,18})-(\\d{1,18})/(\\d{1,18})");
 
-    private final S3Client client;
+    private final S3Bucket bucket;
     private final String key;
-    private final Function<S3Exception, IOException> describe;
-    private final String etag;
+    private final Function<S3Failure, IOException> describe;
+    private final @Nullable String etag;
     /// Null after a failure.
     private @Nullable InputStream body;
     private long offset;
     private boolean isClosed;
 
     /// @param describe adds the file's name to the failure of a read
-    S3Download(S3Client client, String key, Function<S3Exception, IOException> describe) throws IOException {
-        this.client = client;
+    S3Download(S3Bucket bucket, String key, Function<S3Failure, IOException> describe) throws IOException {
+        this.bucket = bucket;
         this.key = key;
         this.describe = describe;
-        S3Response response = client.retry(S3Client.ATTEMPTS, () -> client.send(new S3Request("GET", key)).requireFile());
-        etag = response.header("ETag");
-        body = response.body();
+        ResponseInputStream<GetObjectResponse> file = open(bucket, key);
+        etag = file.response().eTag();
+        body = file;
+    }
+
+    /// Rejects the page that a proxy sends instead of a file, which would look like a damaged file.
+    static ResponseInputStream<GetObjectResponse> open(S3Bucket bucket, String key) throws IOException {
+        return bucket.call(S3Bucket.ATTEMPTS, s3 -> {
+            ResponseInputStream<GetObjectResponse> file = s3.getObject(get -> get.bucket(bucket.name()).key(key));
+            if (file.response().eTag() == null && String.valueOf(file.response().contentType()).startsWith("text/html")) {
+                file.close();
+                throw S3Failure.notS3(file.response().sdkHttpResponse().statusCode());
+            }
+            return file;
+        });
     }
 
     @Override
@@ -44,9 +59,9 @@ final class S3Download extends InputStream {
         }
         try {
             // without an ETag, the rest could be that of another version
-            int attempts = etag.isEmpty() ? 1 : S3Client.TRANSFER_ATTEMPTS;
-            return length == 0 ? 0 : client.retry(attempts, () -> readOnce(bytes, from, length));
-        } catch (S3Exception e) {
+            int attempts = etag == null ? 1 : S3Bucket.TRANSFER_ATTEMPTS;
+            return length == 0 ? 0 : bucket.retry(attempts, () -> readOnce(bytes, from, length));
+        } catch (S3Failure e) {
             throw describe.apply(e.isPreconditionFailed() ? replaced() : e);
         }
     }
@@ -57,25 +72,26 @@ final class S3Download extends InputStream {
             int count = in.read(bytes, from, length);
             offset += Math.max(count, 0);
             return count;
-        } catch (IOException e) {
+        } catch (IOException | SdkException e) {
             disconnect();
             throw e;
         }
     }
 
     private InputStream resume() throws IOException {
-        S3Response response = client.send(new S3Request("GET", key).header("Range", "bytes=" + offset + "-").header("If-Match", etag));
-        body = response.body();
+        ResponseInputStream<GetObjectResponse> rest = bucket
+                .callOnce(s3 -> s3.getObject(get -> get.bucket(bucket.name()).key(key).range("bytes=" + offset + "-").ifMatch(etag)));
+        body = rest;
         // a server or a proxy may ignore either header
-        if (!response.requireEtag().equals(etag)) {
+        if (!S3Failure.require(rest.response().eTag()).equals(etag)) {
             throw replaced();
         }
-        if (response.status() != PARTIAL_CONTENT) {
-            response.body().skipNBytes(offset);
-        } else if (!isTheRest(response.header("Content-Range"))) {
-            throw S3Exception.notS3(response.status());
+        if (rest.response().sdkHttpResponse().statusCode() != PARTIAL_CONTENT) {
+            rest.skipNBytes(offset);
+        } else if (!isTheRest(String.valueOf(rest.response().contentRange()))) {
+            throw S3Failure.notS3(PARTIAL_CONTENT);
         }
-        return response.body();
+        return rest;
     }
 
     private boolean isTheRest(String contentRange) {
@@ -84,8 +100,8 @@ final class S3Download extends InputStream {
                 && Long.parseLong(range.group(2)) + 1 == Long.parseLong(range.group(3));
     }
 
-    private static S3Exception replaced() {
-        return new S3Exception(S3Exception.Kind.PERMANENT, "the file was replaced during the download; try again");
+    private static S3Failure replaced() {
+        return new S3Failure(S3Failure.Kind.PERMANENT, "the file was replaced during the download; try again");
     }
 
     private void disconnect() throws IOException {

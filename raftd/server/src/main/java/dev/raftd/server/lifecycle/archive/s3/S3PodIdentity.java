@@ -1,20 +1,23 @@
 package dev.raftd.server.lifecycle.archive.s3;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.raftd.server.lifecycle.archive.s3.S3TemporaryKeys.IssuedKeys;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.http.HttpExecuteRequest;
+import software.amazon.awssdk.http.HttpExecuteResponse;
+import software.amazon.awssdk.http.SdkHttpMethod;
+import software.amazon.awssdk.http.SdkHttpRequest;
+import software.amazon.awssdk.protocols.jsoncore.JsonNode;
 
 /// Fetches the keys of a role from the agent of EKS Pod Identity, by Amazon's protocol for container credentials.
 @NullMarked
@@ -46,36 +49,41 @@ public final class S3PodIdentity {
     private static IssuedKeys fetch(URI agent, String token) throws IOException {
         // the error of the HTTP client could quote the token
         if (!token.matches("\\p{Print}*")) {
-            throw new S3Exception(S3Exception.Kind.PERMANENT, "the token is not one line of ASCII; check " + TOKEN_FILE + " or " + TOKEN);
+            throw new S3Failure(S3Failure.Kind.PERMANENT, "the token is not one line of ASCII; check " + TOKEN_FILE + " or " + TOKEN);
         }
-        try (S3Connection connection = new S3Connection(agent, List.of(), S3Proxies.NONE, S3Timing.DEFAULT);
-                S3Response response = connection.getDirectly(token.isEmpty() ? Map.of() : Map.of("Authorization", token))) {
-            String text = new String(response.body().readNBytes(RESPONSE_BYTES_MAX), StandardCharsets.UTF_8);
-            if (!response.isSuccess()) {
-                String answer = response.status() + " " + (token.isEmpty() ? text : text.replace(token, "(hidden)"));
-                throw new S3Exception(S3Exception.kindOf(response.status()), "the agent answered " + S3Exception.oneLine(answer.strip())
+        SdkHttpRequest.Builder request = SdkHttpRequest.builder().method(SdkHttpMethod.GET).uri(agent);
+        if (!token.isEmpty()) {
+            request.putHeader("Authorization", token);
+        }
+        try (S3Connection connection = new S3Connection(List.of(), S3Proxies.NONE, S3Timing.DEFAULT)) {
+            HttpExecuteResponse response = connection.prepareRequest(HttpExecuteRequest.builder().request(request.build()).build()).call();
+            String text;
+            try (InputStream body = response.responseBody().orElseThrow()) {
+                text = new String(body.readNBytes(RESPONSE_BYTES_MAX), StandardCharsets.UTF_8);
+            }
+            if (!response.httpResponse().isSuccessful()) {
+                int status = response.httpResponse().statusCode();
+                String answer = status + " " + (token.isEmpty() ? text : text.replace(token, "(hidden)"));
+                throw new S3Failure(S3Failure.kindOf(status), "the agent answered " + S3Failure.oneLine(answer.strip())
                         + "; check the service account's association and the role's trust policy");
             }
             IssuedKeys issued = parse(text);
             if (issued == null) {
-                throw new S3Exception(S3Exception.Kind.TRANSIENT, "the response has no valid keys; check " + URL + " and the agent");
+                throw new S3Failure(S3Failure.Kind.TRANSIENT, "the response has no valid keys; check " + URL + " and the agent");
             }
             return issued;
         }
     }
 
     private static @Nullable IssuedKeys parse(String text) {
-        Map<String, String> fields = new HashMap<>();
-        try (JsonParser parser = new JsonFactory().createParser(text)) {
-            for (JsonToken next = parser.nextToken(); next != null; next = parser.nextToken()) {
-                if (next == JsonToken.VALUE_STRING) {
-                    fields.put(parser.currentName(), parser.getText());
-                }
-            }
-        } catch (IOException e) {
+        try {
+            JsonNode fields = JsonNode.parser().parse(text);
+            UnaryOperator<String> field = name -> fields.field(name).orElseThrow().asString();
+            return IssuedKeys.of(field.apply("AccessKeyId"), field.apply("SecretAccessKey"), field.apply("Token"),
+                    Instant.parse(field.apply("Expiration").strip()));
+        } catch (RuntimeException e) {
             // the parser's message could quote a key
             return null;
         }
-        return IssuedKeys.parse(name -> fields.getOrDefault(name, ""), "Token");
     }
 }

@@ -1,29 +1,26 @@
 package dev.raftd.server.lifecycle.archive.s3;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.raftd.server.lifecycle.archive.ArchiveTarget;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URLDecoder;
 import java.nio.file.NoSuchFileException;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.s3.model.EncodingType;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
-/// An archive in an S3 bucket. A file is missing, or a folder empty, only if S3 says so in a complete document. The client library is
-/// loaded by the first call.
+/// An archive in an S3 bucket. A file is missing, or a folder empty, only if S3 says so in a complete document. The first call loads the
+/// SDK's client.
 public final class S3Target implements ArchiveTarget {
-    /// @param nextToken empty on the last page
-    private record Page(List<StoredFile> files, String nextToken) {}
-
     private final S3Settings settings;
     private final S3Timing timing;
     private final String keyPrefix;
     private final AtomicBoolean rejectsConditionalPut = new AtomicBoolean();
-    private @Nullable S3Client client;
+    private @Nullable S3Bucket bucket;
 
     /// Does not contact the server.
     public S3Target(S3Settings settings) {
@@ -43,73 +40,59 @@ public final class S3Target implements ArchiveTarget {
 
     @Override
     public void list(String folder, String after, Predicate<StoredFile> visitor) throws IOException {
-        String token = "";
-        do {
-            Page page = fetchPage(folder, after, token);
-            for (StoredFile file : page.files()) {
-                if (file.name().compareTo(after) > 0 && !visitor.test(file)) {
+        ListObjectsV2Request.Builder request = ListObjectsV2Request.builder().bucket(settings.bucket()).prefix(keyPrefix + folder + "/")
+                .encodingType(EncodingType.URL).startAfter(after.isEmpty() ? null : keyPrefix + after);
+        while (true) {
+            ListObjectsV2Response page = fetchPage(folder, request.build());
+            for (S3Object object : page.contents()) {
+                String name = object.key().substring(keyPrefix.length());
+                // some tools store a folder as an empty object
+                if (!name.endsWith("/") && name.compareTo(after) > 0 && !visitor.test(new StoredFile(name, object.size()))) {
                     return;
                 }
             }
-            token = page.nextToken();
-        } while (!token.isEmpty());
+            if (!page.isTruncated()) {
+                return;
+            }
+            request.startAfter(null).continuationToken(page.nextContinuationToken());
+        }
     }
 
-    private Page fetchPage(String folder, String after, String token) throws IOException {
-        String prefix = keyPrefix + folder + "/";
-        S3Request request = new S3Request("GET", null).query("list-type", "2").query("prefix", prefix)
-                .query("max-keys", "1000").query("encoding-type", "url");
-        if (!token.isEmpty()) {
-            request.query("continuation-token", token);
-        } else if (!after.isEmpty()) {
-            request.query("start-after", keyPrefix + after);
-        }
+    /// The SDK's paginator would take any page without a token for the last one.
+    private ListObjectsV2Response fetchPage(String folder, ListObjectsV2Request request) throws IOException {
         try {
-            return client().call(S3Client.ATTEMPTS, request, response -> parsePage(response.document("ListBucketResult"), prefix, token));
-        } catch (S3Exception e) {
+            return bucket().call(S3Bucket.ATTEMPTS, s3 -> {
+                ListObjectsV2Response page = s3.listObjectsV2(request);
+                String next = Objects.requireNonNullElse(page.nextContinuationToken(), "");
+                if (S3Failure.require(page.isTruncated()) && (next.isEmpty() || next.equals(request.continuationToken()))) {
+                    throw invalidPage("without a new continuation token");
+                }
+                for (S3Object object : page.contents()) {
+                    if (object.size() == null || object.key() == null || !object.key().startsWith(request.prefix())) {
+                        throw invalidPage("of another folder, or with an invalid name or size");
+                    }
+                }
+                return page;
+            });
+        } catch (S3Failure e) {
             throw failure("list", folder, e);
         }
     }
 
-    private Page parsePage(S3Xml page, String prefix, String token) throws S3Exception {
-        boolean isLast = page.text("IsTruncated").equals("false");
-        String nextToken = isLast ? "" : page.text("NextContinuationToken");
-        if (!isLast && (nextToken.isEmpty() || nextToken.equals(token))) {
-            throw invalidPage("without a new continuation token");
-        }
-        boolean isEncoded = page.text("EncodingType").equals("url");
-        List<StoredFile> files = new ArrayList<>();
-        try {
-            for (S3Xml item : page.children("Contents")) {
-                String key = isEncoded ? URLDecoder.decode(item.text("Key"), UTF_8) : item.text("Key");
-                if (!key.startsWith(prefix)) {
-                    throw invalidPage("of another folder");
-                }
-                // some tools store a folder as an empty object
-                if (!key.endsWith("/")) {
-                    files.add(new StoredFile(key.substring(keyPrefix.length()), Long.parseLong(item.text("Size"))));
-                }
-            }
-        } catch (IllegalArgumentException e) {
-            throw invalidPage("with an invalid name or size");
-        }
-        return new Page(files, nextToken);
-    }
-
-    private static S3Exception invalidPage(String fault) {
-        return new S3Exception(S3Exception.Kind.PERMANENT, "the server sent a page " + fault + "; check that it supports ListObjectsV2");
+    private static S3Failure invalidPage(String fault) {
+        return new S3Failure(S3Failure.Kind.PERMANENT, "the server sent a page " + fault + "; check that it supports ListObjectsV2");
     }
 
     @Override
     public InputStream read(String name) throws IOException {
         try {
-            return new S3Download(client(), keyPrefix + name, e -> readFailure(name, e));
-        } catch (S3Exception e) {
+            return new S3Download(bucket(), keyPrefix + name, e -> readFailure(name, e));
+        } catch (S3Failure e) {
             throw readFailure(name, e);
         }
     }
 
-    private IOException readFailure(String name, S3Exception e) {
+    private IOException readFailure(String name, S3Failure e) {
         if (e.isNoSuchKey()) {
             return new NoSuchFileException(location() + "/" + name, null, "the file does not exist");
         }
@@ -123,8 +106,8 @@ public final class S3Target implements ArchiveTarget {
     @Override
     public boolean create(String name, long sizeBytes, InputStream content) throws IOException {
         try {
-            return new S3Upload(client(), keyPrefix + name, rejectsConditionalPut).run(sizeBytes, content);
-        } catch (S3Exception e) {
+            return new S3Upload(bucket(), keyPrefix + name, settings.encryption(), rejectsConditionalPut).run(sizeBytes, content);
+        } catch (S3Failure e) {
             throw failure("write", name, e);
         }
     }
@@ -132,8 +115,8 @@ public final class S3Target implements ArchiveTarget {
     @Override
     public void delete(String name) throws IOException {
         try {
-            client().call(S3Client.ATTEMPTS, new S3Request("DELETE", keyPrefix + name), S3Response::status);
-        } catch (S3Exception e) {
+            bucket().call(S3Bucket.ATTEMPTS, s3 -> s3.deleteObject(delete -> delete.bucket(settings.bucket()).key(keyPrefix + name)));
+        } catch (S3Failure e) {
             // some servers report a missing file, although Amazon does not
             if (!e.isNoSuchKey()) {
                 throw failure("delete", name, e);
@@ -141,23 +124,23 @@ public final class S3Target implements ArchiveTarget {
         }
     }
 
-    private IOException failure(String verb, String name, S3Exception e) {
+    private IOException failure(String verb, String name, S3Failure e) {
         return new IOException("cannot " + verb + " " + location() + "/" + name + " at " + settings.endpoint() + ": " + e.getMessage(), e);
     }
 
-    private synchronized S3Client client() throws IOException {
-        if (client == null) {
-            client = new S3Client(settings, timing);
+    private synchronized S3Bucket bucket() {
+        if (bucket == null) {
+            bucket = new S3Bucket(settings, timing);
         }
-        return client;
+        return bucket;
     }
 
     /// Ends the running calls. A later call connects again.
     @Override
     public synchronized void close() {
-        if (client != null) {
-            client.close();
-            client = null;
+        if (bucket != null) {
+            bucket.close();
+            bucket = null;
         }
     }
 }

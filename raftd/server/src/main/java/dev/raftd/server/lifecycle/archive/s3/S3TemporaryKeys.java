@@ -8,11 +8,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.format.DateTimeParseException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -28,17 +26,12 @@ final class S3TemporaryKeys implements S3Credentials.KeySource {
 
     record IssuedKeys(S3Credentials keys, Instant expiry) {
         /// Returns null if a field of the response is missing or invalid.
-        static @Nullable IssuedKeys parse(UnaryOperator<String> fields, String tokenField) {
-            String token = fields.apply(tokenField).strip();
-            S3Credentials keys = new S3Credentials(fields.apply("AccessKeyId").strip(), fields.apply("SecretAccessKey").strip(), token);
-            if (keys.accessKey().isEmpty() || keys.secretKey().isEmpty() || token.isEmpty() || !keys.isPrintable()) {
+        static @Nullable IssuedKeys of(@Nullable String access, @Nullable String secret, @Nullable String token, @Nullable Instant expiry) {
+            if (access == null || secret == null || token == null || expiry == null) {
                 return null;
             }
-            try {
-                return new IssuedKeys(keys, Instant.parse(fields.apply("Expiration").strip()));
-            } catch (DateTimeParseException e) {
-                return null;
-            }
+            S3Credentials keys = new S3Credentials(access.strip(), secret.strip(), token.strip());
+            return access.isBlank() || secret.isBlank() || token.isBlank() || !keys.isPrintable() ? null : new IssuedKeys(keys, expiry);
         }
     }
 
@@ -69,9 +62,8 @@ final class S3TemporaryKeys implements S3Credentials.KeySource {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
         } catch (ExecutionException e) {
-            IOException cause = e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
-            S3Exception failure = S3Exception.of(cause, variable);
-            throw new S3Exception(failure.kind(), fault + ": " + failure.getMessage());
+            S3Failure failure = S3Failure.of(e, variable);
+            throw new S3Failure(failure.kind(), fault + ": " + failure.getMessage());
         }
     }
 
@@ -110,15 +102,13 @@ final class S3TemporaryKeys implements S3Credentials.KeySource {
     }
 
     @Override
-    public synchronized boolean expire(S3Credentials keys) {
-        if (session != null && session.keys().equals(keys)) {
-            session = null;
-        }
+    public synchronized boolean expire() {
+        session = null;
         return true;
     }
 
     /// Reads the file each time, because the kubelet replaces the token.
-    static String readToken(Path file, String variable) throws S3Exception {
+    static String readToken(Path file, String variable) throws S3Failure {
         String fault = "it is empty";
         try {
             String token = TextInput.decode(RealDisk.readSmallFile(file), file.toString()).strip();
@@ -128,7 +118,7 @@ final class S3TemporaryKeys implements S3Credentials.KeySource {
         } catch (IOException e) {
             fault = String.valueOf(e.getMessage());
         }
-        throw new S3Exception(S3Exception.Kind.TRANSIENT,
+        throw new S3Failure(S3Failure.Kind.TRANSIENT,
                 "cannot read the token in " + file + ": " + fault + "; check " + variable);
     }
 }

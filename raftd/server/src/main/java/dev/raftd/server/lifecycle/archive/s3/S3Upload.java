@@ -1,12 +1,21 @@
 package dev.raftd.server.lifecycle.archive.s3;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /// Creates one file in S3, unless it exists. Confined to one thread.
 ///
@@ -16,52 +25,67 @@ final class S3Upload {
     /// The smallest part that S3 accepts.
     private static final int PART_BYTES = 5 << 20;
     private static final int PARTS_MAX = 10_000;
-    private static final String WRITE_ID = "x-amz-meta-raftd-write";
-    private static final String IF_NONE_MATCH = "If-None-Match";
+    private static final String BINARY = "application/octet-stream";
 
-    private final S3Client client;
+    /// All servers know `Content-MD5`, unlike Amazon's newer checksums.
+    private record Content(RequestBody body, String md5) {
+        static Content read(InputStream in, byte[] buffer, int length) throws IOException {
+            if (in.readNBytes(buffer, 0, length) != length) {
+                throw new EOFException("the content of a file ends before its size");
+            }
+            return new Content(RequestBody.fromContentProvider(() -> new ByteArrayInputStream(buffer, 0, length), length, BINARY),
+                    Md5Utils.md5AsBase64(new ByteArrayInputStream(buffer, 0, length)));
+        }
+    }
+
+    private final S3Bucket bucket;
     private final String key;
+    private final S3Settings.Encryption encryption;
     private final AtomicBoolean rejectsConditionalPut;
-    private final String writeId = UUID.randomUUID().toString();
+    private final Map<String, String> writeId = Map.of("raftd-write", UUID.randomUUID().toString());
+    /// The value of `If-None-Match`; null if the server rejects that header.
+    private @Nullable String condition = "*";
 
     /// @param rejectsConditionalPut shared by the uploads to one server, so that only the first is sent twice
-    S3Upload(S3Client client, String key, AtomicBoolean rejectsConditionalPut) {
-        this.client = client;
+    S3Upload(S3Bucket bucket, String key, S3Settings.Encryption encryption, AtomicBoolean rejectsConditionalPut) {
+        this.bucket = bucket;
         this.key = key;
+        this.encryption = encryption;
         this.rejectsConditionalPut = rejectsConditionalPut;
     }
 
     /// Returns false if the file exists. A server that ignores or rejects `If-None-Match` replaces it instead.
-    boolean run(long sizeBytes, InputStream content) throws IOException {
-        return sizeBytes > PART_BYTES ? putInParts(sizeBytes, content) : put((int) sizeBytes, content);
+    boolean run(long sizeBytes, InputStream in) throws IOException {
+        return sizeBytes > PART_BYTES ? putInParts(sizeBytes, in) : put(Content.read(in, new byte[(int) sizeBytes], (int) sizeBytes));
     }
 
-    private S3Request newFile(String method) {
-        return new S3Request(method, key).header("Content-Type", "application/octet-stream").header(WRITE_ID, writeId);
-    }
-
-    private boolean put(int sizeBytes, InputStream content) throws IOException {
-        byte[] bytes = new byte[sizeBytes];
-        fill(bytes, sizeBytes, content);
-        S3Request request = newFile("PUT").body(bytes, sizeBytes);
-        if (!rejectsConditionalPut.get()) {
-            request.header(IF_NONE_MATCH, "*");
+    private boolean put(Content content) throws IOException {
+        if (rejectsConditionalPut.get()) {
+            condition = null;
         }
-        boolean isCreated = commit(request, () -> client.call(S3Client.ATTEMPTS, request, S3Response::requireEtag));
-        if (!request.headers.containsKey(IF_NONE_MATCH)) {
+        boolean isCreated = commit(() -> bucket.call(S3Bucket.ATTEMPTS, s3 -> S3Failure.require(s3.putObject(
+                put -> put.bucket(bucket.name()).key(key).metadata(writeId).ifNoneMatch(condition).contentMD5(content.md5())
+                        .serverSideEncryption(encryption.algorithm()).ssekmsKeyId(encryption.kmsKeyId()),
+                content.body()).eTag())));
+        if (condition == null) {
             rejectsConditionalPut.set(true);
         }
         return isCreated;
     }
 
-    private boolean putInParts(long sizeBytes, InputStream content) throws IOException {
-        String uploadId = client.call(S3Client.ATTEMPTS, newFile("POST").query("uploads", ""), S3Upload::readUploadId);
+    private boolean putInParts(long sizeBytes, InputStream in) throws IOException {
+        String uploadId = bucket.call(S3Bucket.ATTEMPTS, s3 -> S3Failure.require(s3.createMultipartUpload(
+                start -> start.bucket(bucket.name()).key(key).metadata(writeId).contentType(BINARY)
+                        .serverSideEncryption(encryption.algorithm()).ssekmsKeyId(encryption.kmsKeyId()))
+                .uploadId()));
         boolean isCreated = false;
         try {
-            byte[] parts = sendParts(uploadId, sizeBytes, content).getBytes(UTF_8);
-            S3Request request = new S3Request("POST", key).query("uploadId", uploadId).header("Content-Type", "application/xml")
-                    .header(IF_NONE_MATCH, "*").body(parts, parts.length).slow();
-            isCreated = commit(request, () -> client.retry(S3Client.TRANSFER_ATTEMPTS, () -> complete(request)));
+            byte[] buffer = new byte[Math.toIntExact(Math.max(PART_BYTES, Math.ceilDiv(sizeBytes, PARTS_MAX)))];
+            List<CompletedPart> parts = new ArrayList<>();
+            for (long offset = 0; offset < sizeBytes; offset += buffer.length) {
+                parts.add(putPart(uploadId, parts.size() + 1, Content.read(in, buffer, (int) Math.min(buffer.length, sizeBytes - offset))));
+            }
+            isCreated = commit(() -> bucket.retry(S3Bucket.TRANSFER_ATTEMPTS, () -> complete(uploadId, parts)));
             return isCreated;
         } finally {
             if (!isCreated) {
@@ -70,46 +94,33 @@ final class S3Upload {
         }
     }
 
-    private static String readUploadId(S3Response response) throws IOException {
-        String uploadId = response.document("InitiateMultipartUploadResult").text("UploadId");
-        if (uploadId.isEmpty()) {
-            throw S3Exception.notS3(response.status());
-        }
-        return uploadId;
+    private CompletedPart putPart(String uploadId, int number, Content content) throws IOException {
+        String etag = bucket.call(S3Bucket.TRANSFER_ATTEMPTS, s3 -> S3Failure.require(s3.uploadPart(
+                part -> part.bucket(bucket.name()).key(key).uploadId(uploadId).partNumber(number).contentMD5(content.md5()),
+                content.body()).eTag()));
+        return CompletedPart.builder().partNumber(number).eTag(etag).build();
     }
 
-    /// Returns the list of the parts. It has no checksums, which Amazon accepts only if the upload began with their algorithm.
-    private String sendParts(String uploadId, long sizeBytes, InputStream content) throws IOException {
-        byte[] buffer = new byte[Math.toIntExact(Math.max(PART_BYTES, Math.ceilDiv(sizeBytes, PARTS_MAX)))];
-        StringBuilder parts = new StringBuilder("<CompleteMultipartUpload xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\">");
-        for (long offset = 0; offset < sizeBytes; offset += buffer.length) {
-            int length = (int) Math.min(buffer.length, sizeBytes - offset);
-            fill(buffer, length, content);
-            String number = Long.toString(offset / buffer.length + 1);
-            S3Request request = new S3Request("PUT", key).query("uploadId", uploadId).query("partNumber", number).body(buffer, length);
-            String etag = client.call(S3Client.TRANSFER_ATTEMPTS, request, S3Response::requireEtag);
-            parts.append("<Part><PartNumber>" + number + "</PartNumber><ETag>" + S3Xml.escape(etag) + "</ETag></Part>");
-        }
-        return parts.append("</CompleteMultipartUpload>").toString();
-    }
-
-    private S3Xml complete(S3Request request) throws IOException {
-        try (S3Response response = client.send(request)) {
-            return response.document("CompleteMultipartUploadResult");
-        } catch (S3Exception e) {
+    private String complete(String uploadId, List<CompletedPart> parts) throws IOException {
+        try {
+            CompleteMultipartUploadResponse done = bucket.callOnce(s3 -> s3.completeMultipartUpload(end -> end.bucket(bucket.name())
+                    .key(key).uploadId(uploadId).ifNoneMatch(condition).multipartUpload(list -> list.parts(parts))));
+            return S3Failure.require(done.key() == null ? done.eTag() : done.key());
+        } catch (S3Failure e) {
             // after a conflict, Amazon requires a new upload
-            throw e.hasCode("ConditionalRequestConflict") ? e.as(S3Exception.Kind.PERMANENT) : e;
+            throw e.hasCode("ConditionalRequestConflict") ? e.as(S3Failure.Kind.PERMANENT) : e;
         }
     }
 
     /// Sends the request that makes the file appear. Removes its condition if the server does not implement it.
-    private boolean commit(S3Request request, S3Client.Attempt<?> send) throws IOException {
+    private boolean commit(S3Bucket.Attempt<?> send) throws IOException {
         try {
             send.run();
             return true;
-        } catch (S3Exception e) {
-            if (e.hasCode("NotImplemented") && request.headers.remove(IF_NONE_MATCH) != null) {
-                return commit(request, send);
+        } catch (S3Failure e) {
+            if (e.hasCode("NotImplemented") && condition != null) {
+                condition = null;
+                return commit(send);
             }
             if (e.isPreconditionFailed() || e.hasCode("NoSuchUpload") || e.hasCode("ConditionalRequestConflict")) {
                 return isOwnFile(e);
@@ -118,28 +129,22 @@ final class S3Upload {
         }
     }
 
+    /// Does not use `HEAD`, whose errors have no code.
+    ///
     /// @param failure thrown if there is no file
-    private boolean isOwnFile(S3Exception failure) throws IOException {
-        try {
-            // not HEAD, whose errors have no code
-            return client.call(S3Client.ATTEMPTS, new S3Request("GET", key),
-                    response -> response.requireFile().header(WRITE_ID).equals(writeId));
-        } catch (S3Exception e) {
+    private boolean isOwnFile(S3Failure failure) throws IOException {
+        try (ResponseInputStream<GetObjectResponse> file = S3Download.open(bucket, key)) {
+            return file.response().metadata().entrySet().containsAll(writeId.entrySet());
+        } catch (S3Failure e) {
             throw e.isNoSuchKey() ? failure : e;
         }
     }
 
     private void abort(String uploadId) {
         try {
-            client.call(S3Client.ATTEMPTS, new S3Request("DELETE", key).query("uploadId", uploadId), S3Response::status);
+            bucket.call(S3Bucket.ATTEMPTS, s3 -> s3.abortMultipartUpload(abort -> abort.bucket(bucket.name()).key(key).uploadId(uploadId)));
         } catch (IOException e) {
             // the caller needs the outcome of the upload; the bucket's lifecycle rule removes the parts
-        }
-    }
-
-    private static void fill(byte[] buffer, int length, InputStream content) throws IOException {
-        if (content.readNBytes(buffer, 0, length) != length) {
-            throw new EOFException("the content of a file ends before its size");
         }
     }
 }

@@ -11,13 +11,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// In the texts, `|` ends a line, and `ID` and `SECRET` stand for the names of the two keys.
 final class S3CredentialsFileTest {
     private static S3Credentials parse(String text) throws IOException {
-        return S3CredentialsFile.parse(
+        return S3Credentials.parse(
                 text.replace("|", "\r\n").replace("ID", "aws_access_key_id").replace("SECRET", "aws_secret_access_key"), "keys");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"[other] # comment", "[other]; a = b", "[other]#[default]", "  [other] text", "[profile default]", "[Default]",
-            "\u00a0[other]", "\ufeff[other]", "[other", "s3 =", "[other]|not a setting"})
+    @ValueSource(strings = {"[other] # comment", "[other]; a = b", "[other]#[default]", "  [other]", "[profile default]", "[Default]",
+            "\u00a0[other]", "\ufeff[other]"})
     void otherKeysDoNotReplaceTheDefaultOnes(String header) throws IOException {
         assertThat(parse("[default]|ID = a|SECRET = b|" + header + "| ID = x| SECRET = y| aws_session_token = z"))
                 .isEqualTo(new S3Credentials("a", "b", null));
@@ -37,14 +37,14 @@ final class S3CredentialsFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"[default]|ID=x|SECRET=y|[default]|ID=a|SECRET=b", "ID=x|ID=a|SECRET=b", "Keys of the backup|ID=a|SECRET=b|EOF",
-            "region=r|  ID=a|  SECRET=b", "ID=a|SECRET=b|  region=r", "[default|ID=a|SECRET=b"})
+    @ValueSource(strings = {"[default]|ID=x|SECRET=y|[default]|ID=a|SECRET=b", "ID=x|ID=a|SECRET=b", 
+            "region=r|  ID=a|  SECRET=b", "ID=a|SECRET=b|  region=r", "ID=a|SECRET=b|s3 =|  addressing_style = path"})
     void looseSpellingsGiveTheSameKeys(String text) throws IOException {
         assertThat(parse(text)).isEqualTo(new S3Credentials("a", "b", null));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"hunter2]", "hunter2"})
+    @ValueSource(strings = {"hunter2]", "hunter2", "[hunter2", "= hunter2"})
     void doubtfulLineIsNamedButNotQuoted(String line) {
         assertThatThrownBy(() -> parse("ID=a|SECRET=b|" + line + "|SECRET=hunter2")).hasMessageStartingWith("keys, line 3: ")
                 .hasMessageNotContaining("hunter2");
