@@ -156,12 +156,13 @@
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>${jose4j.version}</version></dependency>
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
-      <!-- The SDK sends its requests through OkHttp, and raftd uses neither its native library nor streams of events. -->
+      <!-- The SDK sends its requests through OkHttp, and raftd uses no native library, no ARN as a bucket and no stream of events. -->
       <dependency>
         <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws-sdk.version}</version>
         <exclusions>
           <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>annotations</artifactId></exclusion>
           <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>arns</artifactId></exclusion>
           <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
           <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>crt-core</artifactId></exclusion>
           <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>eventstream</artifactId></exclusion>
@@ -173,6 +174,7 @@
         <exclusions>
           <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>annotations</artifactId></exclusion>
           <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>arns</artifactId></exclusion>
           <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
           <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>crt-core</artifactId></exclusion>
           <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>eventstream</artifactId></exclusion>

@@ -69,7 +69,7 @@ final class LauncherIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"start, 40", "start, 79", "etcd, 40"})
+    @CsvSource({"start, 40", "start, 109", "etcd, 40"})
     void aStartWithTooFewDescriptorsNamesTheLimit(String command, int limit) throws Exception {
         Dist.Result start = Dist.run("", List.of("prlimit", "--nofile=" + limit, Dist.HOME + "/bin/raftd", command,
                 "--data-dir", dir.resolve("data").toString()));

@@ -58,7 +58,8 @@ final class StrictBucket {
     synchronized S3Reply execute(S3Operation operation, ReceivedRequest request, boolean mayList) throws Exception {
         require(request.key().getBytes(UTF_8).length <= 1_024, 400, "KeyTooLongError");
         // unlike Amazon, and like many other servers, it knows none of the newer checksums
-        require(Stream.of("x-amz-checksum-", "x-amz-sdk-checksum-", "x-amz-trailer", "x-amz-te").map(request::headers).allMatch(Map::isEmpty),
+        require(Stream.of("x-amz-checksum-", "x-amz-sdk-checksum-", "x-amz-trailer", "x-amz-te").map(request::headers)
+                .allMatch(Map::isEmpty),
                 501, "NotImplemented");
         return switch (operation) {
             case LIST -> list(request.query());

@@ -155,7 +155,8 @@ public final class ArchiveAccess {
         if (isSet(value(BACKUP_S3_REGION))) {
             return givenRegion();
         }
-        Matcher regional = Pattern.compile("(?:\\.|s3-)([a-z]{2,4}(-[a-z]+){1,2}-[0-9]+)(\\.vpce)?\\.amazonaws\\.").matcher(server.getHost());
+        Matcher regional = Pattern.compile("(?:\\.|s3-)([a-z]{2,4}(-[a-z]+){1,2}-[0-9]+)(\\.vpce)?\\.amazonaws\\.")
+                .matcher(server.getHost());
         if (server.getHost().matches("(.*\\.)?s3[.-].*") && regional.find()) {
             return regional.group(1);
         }

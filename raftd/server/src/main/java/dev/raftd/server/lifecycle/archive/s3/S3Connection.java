@@ -17,6 +17,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +63,10 @@ final class S3Connection implements SdkHttpClient {
     private static final int IDLE_MINUTES = 5;
     /// Extends the timeouts for the completion of an upload, which can take the server minutes.
     private static final int SLOW_FACTOR = 8;
+    /// The SDK prefers these to its variables. Whatever the builder says, it would parse `~/.aws` and three variables, and fail on an empty
+    /// value or on a line that the `aws` command accepts.
+    private static final Map<String, String> SDK_PROPERTIES = Map.of("aws.configFile", "/dev/null", "aws.sharedCredentialsFile", "/dev/null",
+            "aws.disableRequestCompression", "true", "aws.requestMinCompressionSizeBytes", "0", "aws.enableDefaultSocketTimeout2026", "false");
     /// Calls run on these threads, because an interrupt does not wake a caller that waits on a socket.
     private static final Executor CALLS = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("s3").factory());
 
@@ -146,9 +151,7 @@ final class S3Connection implements SdkHttpClient {
 
     /// Sets all that the SDK would otherwise take from `~/.aws`, from variables or from a metadata service.
     <B extends AwsClientBuilder<B, ?> & SdkSyncClientBuilder<B, ?>> B configure(B client, URI endpoint, String region) {
-        // the SDK parses these files even if it is given other profiles, and fails on lines that the aws command accepts
-        System.setProperty("aws.configFile", "/dev/null");
-        System.setProperty("aws.sharedCredentialsFile", "/dev/null");
+        SDK_PROPERTIES.forEach(System::setProperty);
         return client.httpClient(this).endpointOverride(endpoint).region(Region.of(region)).defaultsMode(DefaultsMode.LEGACY)
                 .credentialsProvider(AnonymousCredentialsProvider.create()).fipsEnabled(false).dualstackEnabled(false)
                 .overrideConfiguration(sdk -> sdk.retryStrategy(DefaultRetryStrategy.doNotRetry()));

@@ -37,7 +37,7 @@ final class S3CredentialsFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"[default]|ID=x|SECRET=y|[default]|ID=a|SECRET=b", "ID=x|ID=a|SECRET=b", 
+    @ValueSource(strings = {"[default]|ID=x|SECRET=y|[default]|ID=a|SECRET=b", "ID=x|ID=a|SECRET=b",
             "region=r|  ID=a|  SECRET=b", "ID=a|SECRET=b|  region=r", "ID=a|SECRET=b|s3 =|  addressing_style = path"})
     void looseSpellingsGiveTheSameKeys(String text) throws IOException {
         assertThat(parse(text)).isEqualTo(new S3Credentials("a", "b", null));
