@@ -186,6 +186,12 @@ final class ArchitectureTest {
             .because("connections to peers must come from the dialer");
 
     @ArchTest
+    static final ArchRule onlyTheArchiveInS3UsesTheAwsSdk = noClasses()
+            .that().resideOutsideOfPackage(SERVER + ".lifecycle.archive.s3")
+            .should().dependOnClassesThat(resideInAPackage("software.amazon.."))
+            .because("a member without a backup in S3 must not load it");
+
+    @ArchTest
     static final ArchRule onlyTheDialerOpensSockets = noClasses()
             .that(DAEMON).and().doNotHaveSimpleName("PeerDialer").and().doNotHaveSimpleName("Listeners")
             .should().callMethod(SocketChannel.class, "open").orShould().callMethod(SocketChannel.class, "open", SocketAddress.class)

@@ -65,8 +65,10 @@ final class S3Connection implements SdkHttpClient {
     private static final int SLOW_FACTOR = 8;
     /// The SDK prefers these to its variables. Whatever the builder says, it would parse `~/.aws` and three variables, and fail on an empty
     /// value or on a line that the `aws` command accepts.
-    private static final Map<String, String> SDK_PROPERTIES = Map.of("aws.configFile", "/dev/null", "aws.sharedCredentialsFile", "/dev/null",
-            "aws.disableRequestCompression", "true", "aws.requestMinCompressionSizeBytes", "0", "aws.enableDefaultSocketTimeout2026", "false");
+    private static final Map<String, String> SDK_PROPERTIES = Map.of("aws.configFile", "/dev/null", "aws.sharedCredentialsFile",
+            "/dev/null",
+            "aws.disableRequestCompression", "true", "aws.requestMinCompressionSizeBytes", "0", "aws.enableDefaultSocketTimeout2026",
+            "false");
     /// Calls run on these threads, because an interrupt does not wake a caller that waits on a socket.
     private static final Executor CALLS = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("s3").factory());
 
