@@ -89,6 +89,8 @@ final class StrictBucket {
         List<String> keys = tail.keySet().stream().takeWhile(key -> key.startsWith(prefix)).limit(limit + 1L).toList();
         boolean isEncoded = query.containsKey("encoding-type");
         StringBuilder page = new StringBuilder(element("IsTruncated", keys.size() > limit));
+        // not encoded, as on SeaweedFS
+        page.append(element("Prefix", "<![CDATA[" + prefix + "]]>"));
         page.append(isEncoded ? element("EncodingType", "url") : "");
         if (keys.size() > limit) {
             page.append(element("NextContinuationToken", Base64.getEncoder().encodeToString(keys.get(limit - 1).getBytes(UTF_8))));

@@ -12,12 +12,17 @@ import java.util.concurrent.TimeUnit;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.core.SdkResponse;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.http.auth.aws.signer.AwsV4FamilyHttpSigner;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.auth.scheme.S3AuthSchemeProvider;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 
 /// Calls the SDK for one bucket with the current keys, finds its region, and retries with exponential back-off. Thread-safe.
 final class S3Bucket implements AutoCloseable {
@@ -32,6 +37,15 @@ final class S3Bucket implements AutoCloseable {
     private static final S3AuthSchemeProvider SIGNED_BODIES = request -> S3AuthSchemeProvider.defaultProvider().resolveAuthScheme(request)
             .stream().map(option -> option.toBuilder().putSignerProperty(AwsV4FamilyHttpSigner.PAYLOAD_SIGNING_ENABLED, true).build())
             .toList();
+    /// SeaweedFS repeats the parameters of a listing without encoding them, and the SDK would fail to decode a `%` in them.
+    private static final ExecutionInterceptor WITHOUT_ECHO = new ExecutionInterceptor() {
+        @Override
+        public SdkResponse modifyResponse(Context.ModifyResponse context, ExecutionAttributes attributes) {
+            return context.response() instanceof ListObjectsV2Response page
+                    ? page.toBuilder().prefix(null).startAfter(null).build()
+                    : context.response();
+        }
+    };
 
     interface Attempt<T> {
         T run() throws IOException;
@@ -57,7 +71,7 @@ final class S3Bucket implements AutoCloseable {
 
     private S3Client connect(String signedRegion) {
         URI endpoint = settings.endpointIn(signedRegion);
-        return connection.configure(S3Client.builder(), endpoint, signedRegion).credentialsProvider(this::credentials)
+        return connection.configure(S3Client.builder(), endpoint, signedRegion, WITHOUT_ECHO).credentialsProvider(this::credentials)
                 .authSchemeProvider(SIGNED_BODIES).forcePathStyle(!settings.hasBucketInHost()).disableS3ExpressSessionAuth(true)
                 // compatible servers refuse the newer checksums and chunked bodies, and some proxies never send '100 Continue'
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)

@@ -44,6 +44,7 @@ import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.client.builder.SdkSyncClientBuilder;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.http.AbortableInputStream;
 import software.amazon.awssdk.http.ContentStreamProvider;
 import software.amazon.awssdk.http.ExecutableHttpRequest;
@@ -152,11 +153,13 @@ final class S3Connection implements SdkHttpClient {
     }
 
     /// Sets all that the SDK would otherwise take from `~/.aws`, from variables or from a metadata service.
-    <B extends AwsClientBuilder<B, ?> & SdkSyncClientBuilder<B, ?>> B configure(B client, URI endpoint, String region) {
+    <B extends AwsClientBuilder<B, ?> & SdkSyncClientBuilder<B, ?>> B configure(B client, URI endpoint, String region,
+            ExecutionInterceptor... interceptors) {
         SDK_PROPERTIES.forEach(System::setProperty);
         return client.httpClient(this).endpointOverride(endpoint).region(Region.of(region)).defaultsMode(DefaultsMode.LEGACY)
                 .credentialsProvider(AnonymousCredentialsProvider.create()).fipsEnabled(false).dualstackEnabled(false)
-                .overrideConfiguration(sdk -> sdk.retryStrategy(DefaultRetryStrategy.doNotRetry()));
+                .overrideConfiguration(
+                        sdk -> sdk.retryStrategy(DefaultRetryStrategy.doNotRetry()).executionInterceptors(List.of(interceptors)));
     }
 
     @Override
