@@ -156,6 +156,7 @@
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>${jose4j.version}</version></dependency>
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>annotations</artifactId><version>${aws-sdk.version}</version><scope>provided</scope></dependency>
       <!-- The SDK sends its requests through OkHttp, and raftd uses no native library, no ARN as a bucket and no stream of events. -->
       <dependency>
         <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws-sdk.version}</version>
