@@ -91,8 +91,12 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule diagnosisIsPure = onlyDependOn("dev.raftd.why", "dev.raftd.why", "dev.raftd.api", "dev.raftd.condition",
-            "dev.raftd.quorum",
-            "com.fasterxml.jackson.annotation").because("the same evidence must give the same diagnosis");
+            "dev.raftd.quorum", "dev.raftd.text", "com.fasterxml.jackson.annotation")
+            .because("the same evidence must give the same diagnosis");
+
+    @ArchTest
+    static final ArchRule diagnosisReadsNoText = noClasses().that().resideInAPackage("dev.raftd.why").should().dependOnClassesThat()
+            .haveNameMatching("dev\\.raftd\\.text\\.(?!DurationText|PrintedCommand).*").because("the same evidence must give the same diagnosis");
 
     @ArchTest
     static final ArchRule journeyMergeIsPure = onlyDependOn("dev.raftd.journey", "dev.raftd.journey", "dev.raftd.api")

@@ -173,7 +173,7 @@ final class S3Connection implements SdkHttpClient {
                         .build();
             }
 
-            /// The SDK aborts a request only for its own time limits, which are off.
+            // the SDK aborts a request only for its own time limits, which are off
             @Override
             public void abort() {}
         };
