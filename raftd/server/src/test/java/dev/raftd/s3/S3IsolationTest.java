@@ -38,7 +38,8 @@ final class S3IsolationTest {
                     .forEach(System::setProperty);
             Map.of("aws.useFipsEndpoint", "true", "aws.useDualstackEndpoint", "true", "aws.requestChecksumCalculation", "when_supported",
                     "aws.responseChecksumValidation", "when_supported", "aws.retryMode", "adaptive", "aws.maxAttempts", "9",
-                    "aws.authSchemePreference", "sigv4a", "aws.profile", "missing", "aws.disableRequestCompression", "")
+                    "aws.authSchemePreference", "sigv4a", "aws.profile", "missing", "aws.disableRequestCompression", "",
+                    "sdk.ua.appId", "Zürich")
                     .forEach(System::setProperty);
 
             Map<String, String> variables = new HashMap<>(sts.variables());

@@ -235,10 +235,22 @@ final class S3TargetTest {
     @CsvSource({"404, ''", "404, <html><Code>NoSuchKey</Code></html>", "404, <Error><Code>NoSuchKey</Code>", "403, ''", "503, ''",
             "502, <Error><Code>NoSuchKey</Code></Error>", "200, ''", "200, <html/>", "200, <ListAllMyBucketsResult/>",
             "200, <ListBucketResult/>", "200, <ListBucketResult><IsTruncated>false</IsTruncated>",
-            "200, <ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>"})
+            "200, <ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>",
+            "200, <ListBucketResult><IsTruncated>1</IsTruncated><NextContinuationToken>a</NextContinuationToken></ListBucketResult>"})
     void doubtfulResponseMeansNeitherAbsentNorStored(int status, String body) {
         s3.failAlways(S3Fault.page(status, body));
         assertUnknown("cannot read");
+    }
+
+    @Test
+    void anInterruptedThreadCanCloseADownload() throws IOException {
+        create(1);
+        try (InputStream download = target.read(FILE)) {
+            assertThat(download.read()).isNotNegative();
+            Thread.currentThread().interrupt();
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
     }
 
     @Test

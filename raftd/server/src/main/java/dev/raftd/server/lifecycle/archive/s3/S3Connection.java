@@ -182,7 +182,9 @@ final class S3Connection implements SdkHttpClient {
     private Response send(SdkHttpRequest head, ContentStreamProvider content) throws IOException {
         // the offset of a resumed download counts the stored bytes
         Request.Builder request = new Request.Builder().url(head.getUri().toString()).header("Accept-Encoding", "identity");
-        head.forEachHeader((name, values) -> values.forEach(value -> request.addHeader(name, value)));
+        // the SDK's user agent quotes variables, which need not be ASCII
+        head.toBuilder().putHeader("User-Agent", "raftd")
+                .forEachHeader((name, values) -> values.forEach(value -> request.addHeader(name, value)));
         long length = head.firstMatchingHeader("Content-Length").map(Long::parseLong).orElse(0L);
         boolean isPost = head.method() == SdkHttpMethod.POST;
         request.method(head.method().name(), isPost || head.method() == SdkHttpMethod.PUT ? new Body(content, length) : null);

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.profiles.ProfileFile;
 
@@ -64,12 +63,18 @@ public record S3Credentials(String accessKey, String secretKey, @Nullable String
         return keys;
     }
 
-    /// Unlike the `aws` command, the SDK's parser accepts neither indented settings nor `NAME: VALUE`.
+    /// Unlike the `aws` command, the SDK's parser accepts neither indented settings nor `NAME: VALUE`. It does not see the other profiles,
+    /// whose faults must not stop a member.
     private static Map<String, String> defaultProfile(String text, String file) throws IOException {
-        String settings = SPACE.matcher(text).replaceAll(" ").lines().map(line -> ASSIGNMENT.matcher(line.strip()).replaceFirst("$1="))
-                .collect(Collectors.joining("\n", "[default]\n", "\n"));
+        StringBuilder settings = new StringBuilder("[default]\n");
+        boolean isDefault = true;
+        for (String line : SPACE.matcher(text).replaceAll(" ").lines().map(String::strip).toList()) {
+            isDefault = line.startsWith("[") ? line.matches("\\[ *default *].*") : isDefault;
+            settings.append(isDefault && !line.startsWith("[") ? ASSIGNMENT.matcher(line).replaceFirst("$1=") : "").append('\n');
+        }
         try {
-            return ProfileFile.builder().type(ProfileFile.Type.CREDENTIALS).content(settings).build().profile("default").orElseThrow()
+            return ProfileFile.builder().type(ProfileFile.Type.CREDENTIALS).content(settings.toString()).build().profile("default")
+                    .orElseThrow()
                     .properties();
         } catch (IllegalArgumentException e) {
             // the parser also counts the added line

@@ -7,6 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
@@ -108,7 +109,11 @@ final class S3Download extends InputStream {
         InputStream open = body;
         body = null;
         if (open != null) {
-            open.close();
+            try {
+                open.close();
+            } catch (AbortedException e) {
+                // the SDK has closed the stream, and then noticed that the thread is interrupted
+            }
         }
     }
 

@@ -51,7 +51,7 @@ public final class S3Target implements ArchiveTarget {
                     return;
                 }
             }
-            if (!page.isTruncated()) {
+            if (isLast(page)) {
                 return;
             }
             request.startAfter(null).continuationToken(page.nextContinuationToken());
@@ -63,8 +63,7 @@ public final class S3Target implements ArchiveTarget {
         try {
             return bucket().call(S3Bucket.ATTEMPTS, s3 -> {
                 ListObjectsV2Response page = s3.listObjectsV2(request);
-                String next = Objects.requireNonNullElse(page.nextContinuationToken(), "");
-                if (S3Failure.require(page.isTruncated()) && (next.isEmpty() || next.equals(request.continuationToken()))) {
+                if (!isLast(page) && (nextToken(page).isEmpty() || nextToken(page).equals(request.continuationToken()))) {
                     throw invalidPage("without a new continuation token");
                 }
                 for (S3Object object : page.contents()) {
@@ -77,6 +76,15 @@ public final class S3Target implements ArchiveTarget {
         } catch (S3Failure e) {
             throw failure("list", folder, e);
         }
+    }
+
+    /// The SDK reads every value of `IsTruncated` other than `true` as false.
+    private static boolean isLast(ListObjectsV2Response page) throws S3Failure {
+        return !S3Failure.require(page.isTruncated()) && nextToken(page).isEmpty();
+    }
+
+    private static String nextToken(ListObjectsV2Response page) {
+        return Objects.requireNonNullElse(page.nextContinuationToken(), "");
     }
 
     private static S3Failure invalidPage(String fault) {

@@ -31,6 +31,12 @@ final class S3CredentialsFileTest {
         assertThat(parse(text)).isEqualTo(new S3Credentials("a", "b", null));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"[x]|credential_process = foo|  --bar baz", "[x]|some-key: v", "[x] work", "[x|ID=y"})
+    void otherProfilesAreNotParsed(String other) throws IOException {
+        assertThat(parse("[default]|ID=a|SECRET=b|" + other)).isEqualTo(new S3Credentials("a", "b", null));
+    }
+
     @Test
     void valuesKeepTheirPunctuation() throws IOException {
         assertThat(parse("ID=a:b|SECRET = #c;d#/+|aws_security_token: e==")).isEqualTo(new S3Credentials("a:b", "#c;d#/+", "e=="));
@@ -44,7 +50,7 @@ final class S3CredentialsFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"hunter2]", "hunter2", "[hunter2", "= hunter2"})
+    @ValueSource(strings = {"hunter2]", "hunter2", "= hunter2"})
     void doubtfulLineIsNamedButNotQuoted(String line) {
         assertThatThrownBy(() -> parse("ID=a|SECRET=b|" + line + "|SECRET=hunter2")).hasMessageStartingWith("keys, line 3: ")
                 .hasMessageNotContaining("hunter2");
