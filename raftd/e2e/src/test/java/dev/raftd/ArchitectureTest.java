@@ -96,7 +96,8 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule diagnosisReadsNoText = noClasses().that().resideInAPackage("dev.raftd.why").should().dependOnClassesThat()
-            .haveNameMatching("dev\\.raftd\\.text\\.(?!DurationText|PrintedCommand).*").because("the same evidence must give the same diagnosis");
+            .haveNameMatching("dev\\.raftd\\.text\\.(?!DurationText|PrintedCommand).*")
+            .because("the same evidence must give the same diagnosis");
 
     @ArchTest
     static final ArchRule journeyMergeIsPure = onlyDependOn("dev.raftd.journey", "dev.raftd.journey", "dev.raftd.api")

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.server.lifecycle.archive.s3.S3Credentials;
+import dev.raftd.server.lifecycle.archive.s3.S3Proxies;
 import dev.raftd.server.lifecycle.archive.s3.S3Settings;
 import dev.raftd.server.lifecycle.archive.s3.S3Target;
 import dev.raftd.server.lifecycle.archive.s3.S3Timing;
@@ -240,6 +241,14 @@ final class S3TargetTest {
     void doubtfulResponseMeansNeitherAbsentNorStored(int status, String body) {
         s3.failAlways(S3Fault.page(status, body));
         assertUnknown("cannot read");
+    }
+
+    @Test
+    void aRejectedKmsKeyIsNamedWithItsFlag() {
+        target = new S3Target(new S3Settings(s3.url(), StrictS3Server.REGION, StrictS3Server.BUCKET, "paris", () -> StrictS3Server.KEYS,
+                List.of(), S3Proxies.NONE, new S3Settings.Encryption("aws:kms", "alias/typo")));
+        s3.failAlways(S3Fault.error(400, "KMS.NotFoundException"));
+        assertThatThrownBy(() -> create(1)).hasMessageEndingWith("--backup-s3-sse aws:kms with --backup-s3-sse-kms-key-id alias/typo");
     }
 
     @Test

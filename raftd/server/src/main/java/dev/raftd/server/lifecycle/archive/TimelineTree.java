@@ -50,7 +50,7 @@ public record TimelineTree(List<ArchivedTimeline> timelines, @Nullable String ow
         TimelineTree tree = find(target);
         if (tree == null) {
             throw new ArchiveException(ArchiveFault.MISSING, target.location() + " is not an archive, because it has no file '"
-                    + ArchiveOwner.NAME + "'; use the value of the cluster's --backup-to");
+                    + ArchiveOwner.NAME + "'; use the value of the cluster's --backup-to, and check its backup with 'raftctl why'");
         }
         return tree;
     }

@@ -46,8 +46,9 @@ final class BackupOptions {
         String algorithm = given.isEmpty()
                 ? null
                 : ValueType.choice("ALGORITHM", "AES256", "aws:kms", "aws:kms:dsse").parser().parse("--backup-s3-sse", given);
-        check(algorithm == null || ArchiveAccess.isUrl(location), "--backup-s3-sse: raftd does not encrypt the directory " + location
-                + "; remove the option and use an encrypted disk, or use s3://BUCKET/PREFIX");
+        check((algorithm == null && key.isEmpty()) || ArchiveAccess.isUrl(location), "--backup-to: raftd does not encrypt the directory "
+                + location
+                + "; remove --backup-s3-sse and --backup-s3-sse-kms-key-id and use an encrypted disk, or use s3://BUCKET/PREFIX");
         check(key.isEmpty() || (algorithm != null && algorithm.startsWith("aws:kms")),
                 "--backup-s3-sse-kms-key-id: the key '" + key + "' needs encryption with KMS; set --backup-s3-sse aws:kms");
         check(key.matches("\\p{Graph}*"), "--backup-s3-sse-kms-key-id: '" + key + "' contains a space or a character that is not ASCII; "

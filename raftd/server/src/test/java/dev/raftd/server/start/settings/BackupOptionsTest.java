@@ -143,6 +143,7 @@ final class BackupOptionsTest {
             --backup-to=s3://bucket --backup-s3-sse=AES256 --backup-s3-sse-kms-key-id=k  | set --backup-s3-sse aws:kms
             --backup-to=s3://bucket --backup-s3-sse=aws:kms --backup-s3-sse-kms-key-id=ü | 'ü' contains a space or a character
             --backup-to=/backup --backup-s3-sse=AES256                    | does not encrypt the directory /backup
+            --backup-to=/backup --backup-s3-sse-kms-key-id=k              | does not encrypt the directory /backup
             --backup-to=/backup --backup-retention=0s                     | must be 1s or more
             --backup-to=/backup --backup-retention=7                      | '7' is not a duration
             """)

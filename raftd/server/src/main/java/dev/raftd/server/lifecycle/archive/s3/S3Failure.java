@@ -154,6 +154,10 @@ final class S3Failure extends IOException {
         return status == 404 && hasCode("NoSuchKey");
     }
 
+    boolean mayRejectEncryption() {
+        return code.matches("(?i)kms.*|InvalidArgument|NotImplemented|AccessDenied");
+    }
+
     boolean isPreconditionFailed() {
         return status == 412 || hasCode("PreconditionFailed");
     }

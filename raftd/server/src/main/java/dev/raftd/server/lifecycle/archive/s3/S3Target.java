@@ -116,7 +116,12 @@ public final class S3Target implements ArchiveTarget {
         try {
             return new S3Upload(bucket(), keyPrefix + name, settings.encryption(), rejectsConditionalPut).run(sizeBytes, content);
         } catch (S3Failure e) {
-            throw failure("write", name, e);
+            IOException failure = failure("write", name, e);
+            S3Settings.Encryption encryption = settings.encryption();
+            throw encryption.algorithm() != null && e.mayRejectEncryption()
+                    ? new IOException(failure.getMessage() + "; check that the server allows --backup-s3-sse " + encryption.algorithm()
+                            + (encryption.kmsKeyId() == null ? "" : " with --backup-s3-sse-kms-key-id " + encryption.kmsKeyId()), e)
+                    : failure;
         }
     }
 
