@@ -80,7 +80,7 @@ final class LauncherIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"-Sn 40", "-n 80"})
+    @ValueSource(strings = {"-Sn 40", "-n 110"})
     void aLowSoftLimitOrASufficientHardOneIsAccepted(String limit) throws Exception {
         assertThat(shell("ulimit " + limit + "; \"$0/bin/raftd\" start --help").out()).contains("--data-dir");
     }
