@@ -48,6 +48,17 @@ public final class RealCluster implements AutoCloseable {
                     Stream.concat(Stream.of("--peers", peers.toString()), Stream.of(options)).toArray(String[]::new))
                     .withCommand(command -> command, environment));
         }
+        start();
+    }
+
+    /// Starts members whose command lines the caller has chosen. No member can join them through this class.
+    public RealCluster(Path dir, List<Member> members) throws IOException {
+        this.dir = dir;
+        this.members.addAll(members);
+        start();
+    }
+
+    private void start() throws IOException {
         try {
             for (Member member : members) {
                 member.start();

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class Namespaces implements Network {
     static final int PEER_PORT = 2380;
     static final int CLIENT_PORT = 2379;
+    /// The last part of the address of this process.
+    static final int OWN_HOST = 254;
     private static final int SUBNETS = 256;
     private static final Path BAD_LINK_SOURCE = Path.of(System.getProperty("top.dir"), "raftd/e2e/src/test/c/badlink.c");
 
@@ -53,7 +55,7 @@ final class Namespaces implements Network {
         synchronized (Namespaces.class) { // other threads look for a free subnet, too
             subnet = freeSubnet();
             ip("link", "add", bridge, "type", "bridge");
-            ip("addr", "add", address(254) + "/24", "dev", bridge);
+            ip("addr", "add", address(OWN_HOST) + "/24", "dev", bridge);
         }
         ip("link", "set", bridge, "up");
     }
@@ -106,7 +108,7 @@ final class Namespaces implements Network {
 
     /// The address of this process.
     String ownAddress() {
-        return address(254);
+        return address(OWN_HOST);
     }
 
     String address(long id) {
