@@ -7,10 +7,11 @@ import org.jspecify.annotations.Nullable;
 
 /// An accepted connection that carries bytes from one process to another.
 ///
-/// Data arrives in order, unless a fault reorders it. Delivery continues after the sender has ended, until the receiving process ends or
-/// the connection breaks.
+/// Data arrives in order, unless a fault reorders it. Between sites, a large frame arrives in parts. Delivery continues after the sender
+/// has ended, until the receiving process ends or the connection breaks.
 public final class SimConnection {
     private static final int CATCH_UP_NANOS = 2_000_000;
+    private static final int FRAMES_IN_FLIGHT_MAX = 32;
 
     private final World world;
     private final SimNet.Path path;
@@ -20,6 +21,9 @@ public final class SimConnection {
     private final Runnable onDelivered;
     private final Runnable onBroken;
     private final Deque<byte[]> inFlight = new ArrayDeque<>();
+    private final Wire.Flow flow;
+    /// The bytes that were sent and have not arrived.
+    private long bufferedBytes;
     private int scheduledArrivals;
     private boolean broken;
     private boolean isFinishing;
@@ -37,6 +41,7 @@ public final class SimConnection {
         this.inbound = inbound;
         this.onDelivered = onDelivered;
         this.onBroken = onBroken;
+        flow = path.wire.new Flow(this::left);
     }
 
     public MemoryPort.Hello hello() {
@@ -47,8 +52,10 @@ public final class SimConnection {
         return to;
     }
 
-    int inFlight() {
-        return inFlight.size();
+    /// Whether the sender may write another frame.
+    boolean hasRoom() {
+        SimNet.Line line = path.line();
+        return line == null ? inFlight.size() < FRAMES_IN_FLIGHT_MAX : bufferedBytes < line.socketBufferBytes();
     }
 
     public boolean isBroken() {
@@ -59,7 +66,12 @@ public final class SimConnection {
         if (broken) {
             return;
         }
-        inFlight.add(frame);
+        bufferedBytes += frame.length;
+        flow.send(frame);
+    }
+
+    private void left(byte[] bytes) {
+        inFlight.add(bytes);
         scheduledArrivals++;
         path.travel(this::arrive);
     }
@@ -79,6 +91,7 @@ public final class SimConnection {
             fail();
             return;
         }
+        bufferedBytes -= frame.length;
         deliver(frame);
         if (scheduledArrivals < inFlight.size()) {
             scheduledArrivals++;
@@ -93,7 +106,7 @@ public final class SimConnection {
     /// Ends the connection after the data in flight has arrived.
     void finish() {
         isFinishing = true;
-        if (inFlight.isEmpty()) {
+        if (inFlight.isEmpty() && flow.isIdle()) {
             fail();
         }
     }
@@ -109,6 +122,7 @@ public final class SimConnection {
         }
         if (path.isAffectedBy(FaultKind.DUPLICATE)) {
             inFlight.add(frame);
+            bufferedBytes += frame.length;
         }
         if (path.takePendingCorruption()) {
             corrupted = true;
@@ -157,6 +171,7 @@ public final class SimConnection {
         if (!broken) {
             broken = true;
             inFlight.clear();
+            flow.close();
             inbound.abort();
             path.back().travel(onBroken);
             path.travel(() -> to.run(inbound::ended));

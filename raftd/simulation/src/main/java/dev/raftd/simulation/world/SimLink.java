@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A process's outgoing link to one peer. Like the daemon's link, it has a bounded queue and reconnects when its connection breaks.
 public final class SimLink {
-    private static final int FRAMES_IN_FLIGHT_MAX = 32;
     private static final int BACKOFF_DOUBLINGS_MAX = 4;
 
     private enum SimLinkState {
@@ -78,7 +77,7 @@ public final class SimLink {
         if (state != SimLinkState.UP || current == null || current.isBroken()) {
             return;
         }
-        while (queue.size() > 0 && current.inFlight() < FRAMES_IN_FLIGHT_MAX) {
+        while (queue.size() > 0 && current.hasRoom()) {
             current.send(port.frame(Objects.requireNonNull(queue.poll()).message()));
         }
         checkSilence();

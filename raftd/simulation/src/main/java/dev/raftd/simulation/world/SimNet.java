@@ -7,12 +7,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The network, with separate faults and delays for each direction between two machines.
+/// The network, with separate faults, delays and bandwidths for each direction between two machines.
 public final class SimNet {
     private static final long RETRY_NANOS = 20_000_000;
     private static final long NO_MACHINE = 0;
     /// Longer than any run.
     private static final long UNTIL_HEALED_NANOS = 86_400 * RunParameters.SECOND;
+
+    /// What connects two sites. Each pair of machines has this bandwidth in each direction.
+    ///
+    /// @param latencyNanos      one way, in addition to the delay within a site
+    /// @param socketBufferBytes how much a connection accepts from its sender before it has arrived
+    public record Line(long latencyNanos, long bytesPerSecond, int socketBufferBytes) {}
 
     private record Blocked(long sinceNanos, Runnable arrival) {}
 
@@ -21,6 +27,8 @@ public final class SimNet {
         private final long from;
         private final long to;
         final SeededRandom random;
+        final Wire wire = new Wire(world.events);
+        private @Nullable Line line;
         private long cutUntilNanos;
         private long clogUntilNanos;
         private long slowUntilNanos;
@@ -32,6 +40,16 @@ public final class SimNet {
             this.from = from;
             this.to = to;
             random = world.random.fork("path", from << 20 | to);
+        }
+
+        /// Null within a site.
+        public @Nullable Line line() {
+            return line;
+        }
+
+        private void use(Line between) {
+            line = between;
+            wire.limit(between.bytesPerSecond);
         }
 
         public void cut(long nanos) {
@@ -75,7 +93,12 @@ public final class SimNet {
 
         long delayNanos() {
             long slow = slowUntilNanos > world.events.nowNanos() ? 20_000_000 : 0;
-            return slow + world.parameters.network().delayNanos() + random.exponential(world.parameters.network().jitterNanos());
+            return slow + latencyNanos() + random.exponential(world.parameters.network().jitterNanos());
+        }
+
+        /// The shortest delay.
+        public long latencyNanos() {
+            return world.parameters.network().delayNanos() + (line == null ? 0 : line.latencyNanos);
         }
 
         /// Runs an action at the other end after the delay, or later if a fault blocks this direction.
@@ -115,7 +138,8 @@ public final class SimNet {
 
         /// Whether a continuous fault affects the current frame.
         boolean isAffectedBy(FaultKind noise) {
-            return !noiseEnded && world.parameters.has(noise) && random.perMillion(world.parameters.network().noisePpm());
+            // a line carries segments, which TCP neither loses nor reorders
+            return !noiseEnded && line == null && world.parameters.has(noise) && random.perMillion(world.parameters.network().noisePpm());
         }
 
         /// The member at the other end, if it serves and its machine still has the URL.
@@ -163,6 +187,16 @@ public final class SimNet {
     public Path pathTo(SimNode from, String url) {
         SimNode to = world.at(url);
         return path(from.id(), to == null ? NO_MACHINE : to.id());
+    }
+
+    /// Puts a line between the machines of two sites, before they start.
+    public void connectSites(List<Long> site, List<Long> otherSite, Line line) {
+        for (long a : site) {
+            for (long b : otherSite) {
+                path(a, b).use(line);
+                path(b, a).use(line);
+            }
+        }
     }
 
     public void cut(long a, long b, long nanos) {

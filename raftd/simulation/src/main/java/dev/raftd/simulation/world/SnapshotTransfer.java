@@ -21,6 +21,11 @@ final class SnapshotTransfer {
     private final Message message;
     private final String url;
     private final SimNet.Path path;
+    private final Wire.Flow flow;
+    private byte[] frame = new byte[0];
+    private long waitingSinceNanos;
+    /// Time on the wire does not count, because the daemon limits only the time without progress.
+    private long deadlineNanos;
     private Transport.Snapshots.@Nullable SnapshotBytes source;
     private MemoryPort.@Nullable Inbound inbound;
     private @Nullable SimProcess to;
@@ -36,11 +41,21 @@ final class SnapshotTransfer {
         this.message = message;
         url = from.transport().urlOf(message.to());
         path = world.net.pathTo(from.node(), url);
+        flow = path.wire.new Flow(_ -> segmentLeft());
     }
 
     void begin() {
         world.events.after(10_000, () -> from.run(this::open));
-        world.events.after(20 * world.parameters.electionNanos(), () -> end(false));
+        deadlineNanos = world.events.nowNanos() + 20 * world.parameters.electionNanos();
+        world.events.at(deadlineNanos, this::expire);
+    }
+
+    private void expire() {
+        if (deadlineNanos > world.events.nowNanos()) {
+            world.events.at(deadlineNanos, this::expire);
+        } else {
+            end(false);
+        }
     }
 
     private void open() {
@@ -64,7 +79,8 @@ final class SnapshotTransfer {
             return;
         }
         long bytes = Objects.requireNonNull(source).sizeBytes();
-        chunkBytes = (int) Math.max(world.parameters.network().chunkBytes(), bytes / CHUNKS_MAX);
+        SimNet.Line line = path.line();
+        chunkBytes = (int) Math.max(line == null ? world.parameters.network().chunkBytes() : line.socketBufferBytes(), bytes / CHUNKS_MAX);
         receiver.run(() -> receiver.transport().open(hello, bytes, () -> end(false), opening -> opened(opening, receiver)));
     }
 
@@ -78,11 +94,22 @@ final class SnapshotTransfer {
         next(port.snapshotFrame(message));
     }
 
-    private void next(byte[] frame) {
-        path.travel(() -> deliver(frame));
+    private void next(byte[] nextFrame) {
+        frame = nextFrame;
+        waitingSinceNanos = world.events.nowNanos();
+        flow.send(frame);
     }
 
-    private void deliver(byte[] frame) {
+    private void segmentLeft() {
+        deadlineNanos += world.events.nowNanos() - waitingSinceNanos;
+        waitingSinceNanos = world.events.nowNanos();
+        if (flow.isIdle()) {
+            byte[] whole = frame;
+            path.travel(() -> deliver(whole));
+        }
+    }
+
+    private void deliver(byte[] whole) {
         SimProcess receiver = Objects.requireNonNull(to);
         if (finished || !receiver.isAlive() || !from.isAlive()) {
             end(false);
@@ -90,7 +117,7 @@ final class SnapshotTransfer {
         }
         receiver.run(() -> {
             // the transfer may have ended while the receiver was paused
-            if (!finished && Objects.requireNonNull(inbound).feed(frame) != null) {
+            if (!finished && Objects.requireNonNull(inbound).feed(whole) != null) {
                 end(false);
             }
         });
@@ -133,6 +160,7 @@ final class SnapshotTransfer {
             return;
         }
         finished = true;
+        flow.close();
         if (inbound != null && to != null) {
             var _ = to.call(inbound::abort);
         }

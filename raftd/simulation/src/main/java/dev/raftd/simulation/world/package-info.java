@@ -5,6 +5,7 @@
 ///       │     └── SimProcess ── ReplicaTurns: loop turn, log writer's turn ── Replica, SegmentedLog, SnapshotStore: as in raftd
 ///       │           ├── SimDaemon: how the process starts and stops, which the scenario decides
 ///       │           └── SimTransport ── MemoryPort: frames, handshakes, checks: as in raftd ── SimLink ── SimConnection ── SimNet
+///       ├── SimNet ── Path: the faults and the latency of one direction ── Wire: its bandwidth, which connections share
 ///       └── Observer: the scenario's rules
 ///
 /// 1. A machine outlives its processes, volumes, addresses and member ids. Paths join machines, and links dial peer URLs.
