@@ -213,6 +213,11 @@ final class ClusterState {
         return halves().stream().allMatch(half -> half.isReached(has));
     }
 
+    /// See [Majority#spare].
+    int spare(LongPredicate counts) {
+        return Majority.spare(config.voters(), config.votersOutgoing(), counts);
+    }
+
     /// Whether `one` heard from `other` recently. A member always hears itself.
     boolean hears(long one, long other) {
         Evidence e = members.get(one);

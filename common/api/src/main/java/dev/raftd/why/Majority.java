@@ -1,12 +1,24 @@
 package dev.raftd.why;
 
 import dev.raftd.MemberIds;
+import java.util.Collection;
 import java.util.SortedSet;
 import java.util.function.LongPredicate;
 import dev.raftd.quorum.MajorityConfig;
 
 /// A set of voters that decides by majority: all voters, or those of one half of a joint configuration.
-record Majority(SortedSet<Long> voters) {
+public record Majority(SortedSet<Long> voters) {
+    /// How many more voters may fail, in the worst case, before the quorum is lost; negative if it is lost already.
+    ///
+    /// @param outgoing empty unless the configuration is joint
+    public static int spare(Collection<Long> voters, Collection<Long> outgoing, LongPredicate counts) {
+        return outgoing.isEmpty() ? spare(voters, counts) : Math.min(spare(voters, counts), spare(outgoing, counts));
+    }
+
+    public static int spare(Collection<Long> voters, LongPredicate counts) {
+        return (int) voters.stream().filter(counts::test).count() - MajorityConfig.quorum(voters.size());
+    }
+
     int needed() {
         return MajorityConfig.quorum(voters.size());
     }

@@ -64,6 +64,7 @@ final class EvidenceBuilder {
     long term = 5;
     /// 0 for the leader.
     long vote;
+    List<Long> voters = List.of(1L, 2L, 3L);
     List<Long> votersOutgoing = List.of();
     long limitHitAgoMillis = -1;
     long firstIndexOfTerm = 1;
@@ -184,7 +185,7 @@ final class EvidenceBuilder {
                 new MemberIdentity(id, "member-" + id, clusterId, "test", new StatusResponse.Urls("http://peer" + id, "http://client" + id),
                         "data"),
                 new RaftState(role, term, vote == 0 ? lead : vote, lead, 0), log,
-                new ConfigStatus(List.of(1L, 2L, 3L), votersOutgoing, learners, List.of(), false), peers,
+                new ConfigStatus(voters, votersOutgoing, learners, List.of(), false), peers,
                 new StoreStatus(1, 1, applied, "00", 0, 1, new StoreSize(3 << 20, quotaBytes, 5, 3),
                         new WatchStatus(2, 0, 0, "", 0)),
                 new DiskStatus(writer.full(), 0, 0, new ScrubStatus(0, new ScrubPass(0, 0), 0, 0, 0)), alarms,

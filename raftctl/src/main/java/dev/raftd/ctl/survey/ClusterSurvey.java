@@ -82,6 +82,7 @@ public final class ClusterSurvey {
     private Duration remainingTimeout = REMAINING_TIMEOUT;
     private boolean hasTriedRead;
     private boolean servesReads;
+    private boolean relaysToRunningMembers;
 
     private record SurveyedMember(Endpoint endpoint, Attempt<Evidence> attempt, long millis) {}
 
@@ -113,6 +114,12 @@ public final class ClusterSurvey {
     public ClusterEvidence collect() throws CommandException {
         askAll();
         return evidence();
+    }
+
+    /// Like [#collect], but asks through another member wherever this client does not reach a member that the others hear from.
+    ClusterEvidence collectByAnyRoute() throws CommandException {
+        relaysToRunningMembers = true;
+        return collect();
     }
 
     /// Like [#collect], but also has the waiting members that the cluster does not know. One of them is enough; the evidence is then empty.
@@ -324,7 +331,9 @@ public final class ClusterSurvey {
 
     /// Fetches the evidence of the members that were not asked from their peer ports, which need no password.
     private List<Evidence> askThroughMember(List<SilentMember> silent, Map<Long, Evidence> answered) {
-        List<Long> ids = silent.stream().filter(member -> member.how() == FailureKind.NOT_ASKED).map(SilentMember::id).toList();
+        List<Long> ids = silent.stream()
+                .filter(member -> member.how() == FailureKind.NOT_ASKED || (relaysToRunningMembers && isRunning(member.id(), answered)))
+                .map(SilentMember::id).toList();
         Endpoint relay = asked.stream()
                 .filter(endpoint -> attempts.get(endpoint) instanceof Attempt.Answered<Evidence>(Evidence e) && answered.get(e.id()) == e)
                 .findFirst().orElse(null);
@@ -339,6 +348,11 @@ public final class ClusterSurvey {
                 .toList();
         return ParallelRequests.values(ParallelRequests.askWithin(clock, remainingTimeout.plus(RELAY_TIMEOUT), requests)).stream()
                 .filter(evidence -> evidence.clusterId().equals(clusterId())).toList();
+    }
+
+    /// Followers exchange no Raft messages, so a connection counts.
+    private static boolean isRunning(long id, Map<Long, Evidence> answered) {
+        return answered.values().stream().flatMap(e -> e.links().stream()).anyMatch(link -> link.peer() == id && link.connected());
     }
 
     /// Fetches the leader's evidence through a follower. The leader may respond to its peers even if it does not respond to this client.

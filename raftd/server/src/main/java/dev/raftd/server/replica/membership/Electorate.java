@@ -4,6 +4,7 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.ChangePreview;
 import dev.raftd.quorum.MajorityConfig;
 import dev.raftd.raftpb.ConfState;
+import dev.raftd.why.Majority;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
@@ -22,19 +23,13 @@ public record Electorate(String name, ConfState conf, LongPredicate isHealthy) {
         return ids.stream().distinct().sorted(Long::compareUnsigned).filter(isHealthy::test).toList();
     }
 
-    private int healthyBeyondQuorum(List<Long> voters) {
-        return healthy(voters).size() - quorum(voters);
-    }
-
     private boolean isJoint() {
         return !conf.votersOutgoing().isEmpty();
     }
 
     /// How many more voters may fail, in the worst case, before the quorum is lost; negative if it is lost already.
     public int failuresToleratedNow() {
-        return isJoint()
-                ? Math.min(healthyBeyondQuorum(conf.voters()), healthyBeyondQuorum(conf.votersOutgoing()))
-                : healthyBeyondQuorum(conf.voters());
+        return Majority.spare(conf.voters(), conf.votersOutgoing(), isHealthy);
     }
 
     public boolean hasQuorum() {
@@ -42,8 +37,7 @@ public record Electorate(String name, ConfState conf, LongPredicate isHealthy) {
     }
 
     private int failuresTolerated() {
-        int incoming = conf.voters().size() - quorum(conf.voters());
-        return isJoint() ? Math.min(incoming, conf.votersOutgoing().size() - quorum(conf.votersOutgoing())) : incoming;
+        return Majority.spare(conf.voters(), conf.votersOutgoing(), _ -> true);
     }
 
     /// Explains why there would be no quorum, with the voter counts; null if there is a quorum.
@@ -52,7 +46,7 @@ public record Electorate(String name, ConfState conf, LongPredicate isHealthy) {
         if (hasQuorum()) {
             return null;
         }
-        List<Long> voters = healthyBeyondQuorum(conf.voters()) < 0 ? conf.voters() : conf.votersOutgoing();
+        List<Long> voters = Majority.spare(conf.voters(), isHealthy) < 0 ? conf.voters() : conf.votersOutgoing();
         List<Long> healthy = healthy(voters);
         return "of the " + voters.size() + " voters after the change (" + MemberIds.list(voters) + "), only " + healthy.size()
                 + (healthy.size() == 1 ? " is" : " are")

@@ -1,0 +1,189 @@
+package dev.raftd.why;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.raftd.api.Evidence;
+import dev.raftd.api.Evidence.Lag;
+import dev.raftd.api.Member;
+import dev.raftd.api.Member.PendingRole;
+import dev.raftd.why.ClusterEvidence.SilentMember;
+import dev.raftd.why.ClusterEvidence.SilentMember.FailureKind;
+import dev.raftd.why.StopAnswer.StopVerdict;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MarginTest extends ThreeMembers {
+    private final List<EvidenceBuilder> answering = new ArrayList<>(List.of(one, two, three));
+    private final List<SilentMember> silent = new ArrayList<>();
+
+    private Margin margin() {
+        return Margin.of(new ClusterEvidence(answering.stream().map(EvidenceBuilder::evidence).toList(), silent));
+    }
+
+    private StopAnswer stop(long... ids) {
+        return margin().canStop(LongStream.of(ids).boxed().toList());
+    }
+
+    private void kill(long id) {
+        answering.removeIf(member -> member.evidence().id() == id);
+        answering.forEach(member -> member.link(id, "connection_refused", ""));
+        silent.add(silent(id, FailureKind.REFUSED));
+    }
+
+    /// Adds members 4 and 5, which are in neither list of the configuration yet.
+    private void addTwoMembers() {
+        answering.addAll(List.of(new EvidenceBuilder(4), new EvidenceBuilder(5)));
+        answering.forEach(member -> LongStream.of(4, 5).forEach(id -> member.link(id, "", "").lastHeard(id, 0).match(id, member.last)));
+    }
+
+    @Test
+    void anyOneOfThreeHealthyMembersCanStop() {
+        assertThat(margin().failuresTolerated()).isEqualTo(1);
+        assertThat(LongStream.of(1, 2, 3)).allMatch(id -> stop(id).allowsStop());
+        assertThat(stop(1).sentence()).isEqualTo("member 1 can stop; one more failure stops writes meanwhile");
+        assertThat(stop(2, 2).allowsStop()).isTrue();
+    }
+
+    @Test
+    void waitingNeverHelpsIfTheOthersAreTooFew() {
+        assertThat(stop(2, 3).verdict()).isEqualTo(StopVerdict.NEVER);
+        assertThat(stop(2, 3).sentence())
+                .isEqualTo("members 2 and 3 cannot stop without an outage: a quorum needs 2 of the voters {1,2,3}");
+        answering.forEach(member -> member.voters = List.of(1L));
+        assertThat(margin().failuresTolerated()).isZero();
+        assertThat(stop(1).sentence()).isEqualTo("member 1 cannot stop without an outage: the cluster has only one voter");
+    }
+
+    @Test
+    void onlyTheMemberThatIsDownCanStop() {
+        kill(3);
+        assertThat(margin().failuresTolerated()).isZero();
+        assertThat(stop(3).allowsStop()).isTrue();
+        assertThat(stop(2).verdict()).isEqualTo(StopVerdict.NOT_NOW);
+        assertThat(stop(2).sentence()).isEqualTo("member 2 cannot stop now: member 3 is down");
+    }
+
+    @Test
+    void aMemberThatTheLeaderDoesNotHearIsAbsent() {
+        one.lastHeard(3, 1_001);
+        assertThat(stop(2).sentence()).endsWith("member 3 does not respond to the leader");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"StateReplicate, 0, 9000,", "StateReplicate, 1040, 9000,", "StateReplicate, 1990, 9000, member 3 lags by 90000 entries",
+            "StateReplicate, -1, 9000, member 3 lags by 90000 entries",
+            "StateReplicate, 1000, 400, 'member 3 is catching up, and lacks 90000 entries'",
+            "StateProbe, 0, 9000, 'member 3 is catching up, and lacks 90000 entries'",
+            "StateSnapshot, 0, 9000, member 3 is catching up from a snapshot"})
+    void missingEntriesCountByTheirAge(String state, long ageMillis, long connectedMillis, String absence) {
+        one.last = 200_000;
+        one.committed = 100_000;
+        one.state = state;
+        one.linkSinceMillis = connectedMillis;
+        one.match(1, 200_000).match(2, 100_000).match(3, 10_000).link(3, "", "").lastHeard(3, 600);
+        one.lags = List.of(new Lag(2, 100_000, 1, true, 4_000), new Lag(3, 190_000, 1, true, ageMillis));
+        assertThat(margin().absent().stream().map(Absence::sentence).toList()).isEqualTo(absence == null ? List.of() : List.of(absence));
+        assertThat(stop(2).allowsStop()).isEqualTo(absence == null);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"shutting_down, member 3 is stopping", "directory_lost, member 3 refuses requests (directory_lost)",
+            "state_differs, member 3 refuses requests (state_differs)"})
+    void aMemberThatRefusesRequestsIsAbsent(String code, String sentence) {
+        three.notServingReason = code;
+        assertThat(stop(2).obstacles()).containsExactly(new Absence(3, Absence.AbsenceReason.FAULTY, sentence));
+    }
+
+    @Test
+    void aMemberThatCannotAcknowledgeIsAbsentEvenIfItLacksNothing() {
+        three.writer = new Evidence.Writer(true, 0, 0, 0, three.writer.syncs(), null);
+        assertThat(stop(2).sentence()).endsWith("member 3 has a full disk");
+        three.writer = new Evidence.Writer(false, 0, 0, 2_000, three.writer.syncs(), null);
+        assertThat(stop(2).sentence()).endsWith("member 3 has been waiting for its disk for 2 s");
+        three.loop = new Evidence.Loop(0, false, 3_000, 0, 0, -1);
+        assertThat(stop(2).sentence()).endsWith("member 3 has been stuck for 3 s");
+    }
+
+    @Test
+    void aDrainedMemberIsAbsentButStillAcknowledges() {
+        assertThat(margin().withDrained(Set.of(3L)).canStop(List.of(2L)).sentence()).endsWith("member 3 is drained");
+        assertThat(margin().withDrained(Set.of(3L)).canStop(List.of(3L)).allowsStop()).isTrue();
+        assertThat(margin().withDrained(Set.of(2L, 3L)).failuresTolerated()).isZero();
+        kill(2);
+        kill(3);
+        assertThat(margin().failuresTolerated()).isEqualTo(-1);
+    }
+
+    @Test
+    void aVoterThatOnlyTheLeaderHearsCountsForTheMarginButAllowsNoStop() {
+        answering.remove(three);
+        silent.add(silent(3, FailureKind.UNREACHABLE));
+        assertThat(margin().failuresTolerated()).isEqualTo(1);
+        assertThat(stop(3).allowsStop()).isTrue();
+        assertThat(stop(2).verdict()).isEqualTo(StopVerdict.UNKNOWN);
+        assertThat(stop(2).sentence()).isEqualTo("cannot tell whether member 2 can stop: member 3 did not report its state");
+    }
+
+    @Test
+    void nothingCanStopWithoutTheLeadersEvidence() {
+        one.loopAnswers = false;
+        assertThat(margin().isKnown()).isFalse();
+        assertThat(stop(1).verdict()).isEqualTo(StopVerdict.UNKNOWN);
+        one.loopAnswers = true;
+        answering.forEach(member -> member.lead = 0);
+        assertThat(stop(1).sentence()).isEqualTo("member 1 cannot stop now: there is no leader");
+    }
+
+    @Test
+    void theLeaderCannotStopIfItsFollowersDoNotReachEachOther() {
+        two.link(3, "no_answer", "");
+        assertThat(stop(2).allowsStop()).isTrue();
+        assertThat(stop(1).sentence()).isEqualTo("member 1 cannot stop now: members 2 and 3 are not connected to each other");
+    }
+
+    @Test
+    void bothHalvesOfAJointConfigurationNeedAQuorum() {
+        addTwoMembers();
+        answering.forEach(member -> member.votersOutgoing = List.of(1L, 4L, 5L));
+        assertThat(stop(2, 4).allowsStop()).isTrue();
+        kill(5);
+        assertThat(margin().failuresTolerated()).isZero();
+        assertThat(stop(2).allowsStop()).isTrue();
+        assertThat(stop(4).verdict()).isEqualTo(StopVerdict.NOT_NOW);
+    }
+
+    @Test
+    void learnersNeitherCountNorAreInTheWay() {
+        addTwoMembers();
+        answering.forEach(member -> member.learners = List.of(4L, 5L));
+        kill(5);
+        assertThat(margin().failuresTolerated()).isEqualTo(1);
+        assertThat(stop(2, 4, 5).allowsStop()).isTrue();
+        kill(3);
+        assertThat(stop(4).allowsStop()).isTrue();
+        assertThat(stop(2).allowsStop()).isFalse();
+    }
+
+    @Test
+    void aLearnerCannotStopIfTheQuorumNeedsItAfterItsPromotion() {
+        addTwoMembers();
+        answering.forEach(member -> member.learners = List.of(4L, 5L));
+        one.eachMember = m -> m.id() != 4
+                ? m
+                : new Member(4, m.peerUrl(), null, true, false, new PendingRole(PendingRole.VOTER, 0, 0, null), null, List.of());
+        assertThat(stop(4).allowsStop()).isTrue();
+        kill(3);
+        assertThat(stop(4).sentence()).endsWith("member 4 is about to become a voter that the quorum needs");
+    }
+
+    @Test
+    void anUnknownIdGetsNoAnswer() {
+        assertThatIllegalArgumentException().isThrownBy(() -> stop(2, 9));
+    }
+}
