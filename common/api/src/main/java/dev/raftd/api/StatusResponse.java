@@ -2,6 +2,7 @@ package dev.raftd.api;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The status of one member, from its own point of view. In JSON, the fields of unwrapped records are fields of the enclosing object.
@@ -13,10 +14,16 @@ import org.jspecify.annotations.Nullable;
 /// @param capacity null in a bundle that lacks it
 /// @param backup   null without `--backup-to`
 /// @param follow   null unless the cluster is or was a copy
+/// @param placements this member's, and those that its peers announced last
 public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped RaftState raft, RaftLogStatus log, ConfigStatus config,
         List<PeerStatus> peers, StoreStatus store, DiskStatus disk, List<Alarm> alarms, long readySeq, long uptimeMillis,
         ActivityStatus activity, @Nullable FormatStatus format, @Nullable Capacity capacity, @Nullable BackupStatus backup,
-        @Nullable FollowStatus follow) {
+        @Nullable FollowStatus follow, List<Placement> placements) {
+    public StatusResponse {
+        // a bundle may lack them
+        placements = Objects.requireNonNullElse(placements, List.of());
+    }
+
     /// Format levels, which determine the releases that can run in a cluster.
     ///
     /// @param level     the level of the cluster's log and snapshots

@@ -192,7 +192,7 @@ final class EvidenceBuilder {
                 1,
                 uptimeMillis, new ActivityStatus(new Totals(0, 0, 0, 0, 0), new DiskTotals(0, 0, 0, 0, slowSyncMillis * 1_000_000),
                         new MessageTotals(0, 0), new Queues(0, 0, 0, 0), 0, null),
-                null, null, backup, follow);
+                null, null, backup, follow, List.of());
     }
 
     private Writer diskWriter() {

@@ -108,6 +108,6 @@ public final class Samples {
                 1000, new ActivityStatus(new Totals(122, applied, 100, 20, 2), new DiskTotals(50, 40, 50_000_000, 9_000_000, 3_000_000),
                         new MessageTotals(500, 480), new Queues(3, 1, 2, 1), 4096,
                         id == lead ? new LastCommit(committed, 7_800_000, 4_000) : null),
-                null, null, null, null);
+                null, null, null, null, List.of());
     }
 }

@@ -18,7 +18,7 @@ class RatesTest {
         StatusResponse s = SampleFrames.status(1, "StateLeader", SampleFrames.log(1, 0, 10, 10, 10, 10), activity, List.of());
         return new StatusResponse(s.self(), s.raft(), s.log(), s.config(), s.peers(), s.store(), s.disk(), s.alarms(), s.readySeq(),
                 uptimeMillis,
-                s.activity(), null, null, null, null);
+                s.activity(), null, null, null, null, List.of());
     }
 
     @Test

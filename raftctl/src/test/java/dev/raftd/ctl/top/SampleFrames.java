@@ -51,7 +51,7 @@ final class SampleFrames {
                         new WatchStatus(2, 0, 0, "", 0)),
                 new DiskStatus(false, 5L << 30, 64 << 20,
                         new ScrubStatus(256 << 10, new ScrubPass(1 << 20, 4 << 20), 9 << 20, 2, 0)),
-                List.of(alarms), 44, 3_723_000, activity, null, null, null, null);
+                List.of(alarms), 44, 3_723_000, activity, null, null, null, null, List.of());
     }
 
     static StatusResponse leader() {

@@ -20,7 +20,8 @@ final class CapacityViewTest {
     private static StatusResponse member(long id, long storeMib, long indexMib, long filesMib) {
         StatusResponse s = Samples.status(id, 1, 120, 120);
         return new StatusResponse(s.self(), s.raft(), s.log(), s.config(), s.peers(), s.store(), s.disk(), s.alarms(), s.readySeq(),
-                s.uptimeMillis(), s.activity(), s.format(), Capacity.of(use(storeMib), use(indexMib), use(filesMib)), null, null);
+                s.uptimeMillis(), s.activity(), s.format(), Capacity.of(use(storeMib), use(indexMib), use(filesMib)), null, null,
+                List.of());
     }
 
     private static LimitUse use(long mib) {

@@ -40,7 +40,7 @@ class StatusViewTest {
     private static StatusResponse supporting(long id, int level) {
         StatusResponse s = Samples.status(id, 1, 5, 5);
         return new StatusResponse(s.self(), s.raft(), s.log(), s.config(), s.peers(), s.store(), s.disk(), s.alarms(), s.readySeq(),
-                s.uptimeMillis(), s.activity(), new StatusResponse.FormatStatus(2, level), null, null, null);
+                s.uptimeMillis(), s.activity(), new StatusResponse.FormatStatus(2, level), null, null, null, List.of());
     }
 
     private static List<String> lines(StatusResponse... members) {

@@ -46,7 +46,7 @@ class FollowSourceCommandTest {
     private void answer(long id, long lead, FollowStatus follow) {
         StatusResponse s = Samples.status(id, lead, 120, 120);
         StatusResponse status = new StatusResponse(s.self(), s.raft(), s.log(), s.config(), s.peers(), s.store(), s.disk(), s.alarms(),
-                s.readySeq(), s.uptimeMillis(), s.activity(), s.format(), s.capacity(), null, follow);
+                s.readySeq(), s.uptimeMillis(), s.activity(), s.format(), s.capacity(), null, follow, List.of());
         (id == 1 ? one : two).on(WHY,
                 Samples.evidence(status, Samples.member(1, one.url(), lead == 1), Samples.member(2, two.url(), lead == 2)));
     }

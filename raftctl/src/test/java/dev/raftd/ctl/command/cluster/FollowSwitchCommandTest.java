@@ -48,7 +48,7 @@ class FollowSwitchCommandTest {
         FollowStatus follow = new FollowStatus(state, SOURCE, leads, 7, 0, 0, problem, false, null, warnings, last, null, List.of());
         StatusResponse s = Samples.status(1, leads ? 1 : 0, 120, 120);
         StatusResponse status = new StatusResponse(s.self(), s.raft(), s.log(), s.config(), s.peers(), s.store(), s.disk(), s.alarms(),
-                s.readySeq(), s.uptimeMillis(), s.activity(), s.format(), s.capacity(), null, follow);
+                s.readySeq(), s.uptimeMillis(), s.activity(), s.format(), s.capacity(), null, follow, List.of());
         member.on("GET /v1/why", Samples.evidence(status, Samples.member(1, member.url(), leads)));
     }
 

@@ -44,6 +44,16 @@ final class CountingTransport implements Transport {
     }
 
     @Override
+    public long roundTripMillis(long peer) {
+        return transport.roundTripMillis(peer);
+    }
+
+    @Override
+    public void announce() {
+        transport.announce();
+    }
+
+    @Override
     public List<Evidence.Link> links() {
         return transport.links();
     }

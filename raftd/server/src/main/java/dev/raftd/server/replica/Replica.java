@@ -2,6 +2,7 @@ package dev.raftd.server.replica;
 
 import dev.raftd.api.Evidence;
 import dev.raftd.api.MembersResponse;
+import dev.raftd.api.Placement;
 import dev.raftd.condition.Conditions;
 import dev.raftd.condition.Effects;
 import dev.raftd.condition.MemberCondition;
@@ -44,6 +45,7 @@ import dev.raftd.server.replica.loop.PreVoteHints;
 import dev.raftd.server.replica.loop.RaftLoop;
 import dev.raftd.server.replica.loop.ReplicaParts;
 import dev.raftd.server.replica.membership.PeerProbe;
+import dev.raftd.server.replica.placement.Placements;
 import dev.raftd.server.replica.requests.ClientRequests;
 import dev.raftd.server.replica.requests.PeerCalls;
 import dev.raftd.server.replica.requests.RepairRequests;
@@ -135,6 +137,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     final RaftLoop loop;
     final Node node;
     private final Inbox inbox;
+    private final Placements placements;
     private final LeaderMonitor monitor;
     private final StateComparison comparison;
     private final RequestLimiter limiter;
@@ -186,6 +189,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         raft = core.rawNode(instruments.recorder(), gate, store.appliedIndex(), bootstrap.founders());
         committedAtStartup = raft.basicStatus().commit();
         transport = new CountingTransport(environment.transport.apply(this), instruments.traffic());
+        placements = new Placements(self, config.site(), transport::announce);
         peerCalls = new PeerCalls(self, config.incarnation(), message -> {
             counters.messagesSent.increment();
             transport.send(message);
@@ -202,7 +206,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
                 Long.parseUnsignedLong(config.self().clusterId(), 16), conditions);
         ReplicaParts parts = new ReplicaParts(config, raft,
                 new ReplicaParts.DiskParts(gate, writer, compactor, index, backups, maintenance), transport, inbox, instruments, fatal,
-                environment.removed, listeners);
+                environment.removed, listeners, placements);
         loop = new RaftLoop(parts, store, hashes, start.conf(), bootstrap.peerUrls());
         comparison = new StateComparison(config.self(), this::view, hashes, conditions, stored.verdicts());
         repairs = new RepairRequests(config, loop, inbox);
@@ -465,11 +469,30 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
 
     @Override
     public void streamOpened(long peer) {
+        placements.streamOpened(peer);
         runOnLoop(() -> monitor.streamOpened(peer));
     }
 
     @Override
+    public Placement placement() {
+        return placements.own();
+    }
+
+    @Override
+    public void peerAnnounced(Placement placement) {
+        if (placements.announced(placement)) {
+            onLoop(_ -> monitor.placementsChanged());
+        }
+    }
+
+    @Override
+    public void peerMeasured() {
+        onLoop(_ -> monitor.placementsChanged());
+    }
+
+    @Override
     public void streamEnded(long peer) {
+        placements.streamEnded(peer);
         runOnLoop(() -> monitor.streamEnded(peer));
     }
 
@@ -534,6 +557,10 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     /// The entry point for the requests of clients.
     public Requests requests() {
         return requests;
+    }
+
+    public Placements placements() {
+        return placements;
     }
 
     public Conditions conditions() {
@@ -653,7 +680,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
                         new Observation.SpaceView(maintenance.fileBytes(), config.history().values().indexBytesMax(),
                                 values.cache().bytes())),
                 new Observation.PeersView(inbox.heard(loop.tick(), config.timing().tickMillis()), transport.links(),
-                        supportedLevel()));
+                        supportedLevel(), placements.all()));
     }
 
     @Override

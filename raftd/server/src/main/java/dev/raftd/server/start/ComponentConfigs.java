@@ -66,7 +66,7 @@ record ComponentConfigs(MemberConfig config, MemoryPlan plan, long clusterId) {
                 new ReplicaConfig.JourneyConfig(tuning.journeyEntries()),
                 storeLimits(),
                 config.listeners().advertised().stream().map(Address::url).collect(Collectors.joining(",")),
-                config.storage().features());
+                config.storage().features(), config.site());
     }
 
     private ReplicaConfig.StoreLimits storeLimits() {

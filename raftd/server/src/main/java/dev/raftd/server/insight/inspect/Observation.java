@@ -6,6 +6,7 @@ import dev.raftd.api.Evidence;
 import dev.raftd.api.Evidence.LastHeard;
 import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence.Loop;
+import dev.raftd.api.Placement;
 import dev.raftd.api.StatusResponse.DiskStatus;
 import dev.raftd.api.StatusResponse.WatchStatus;
 import dev.raftd.server.store.kv.StoreState;
@@ -48,5 +49,6 @@ public record Observation(MemberView view, @Nullable ErrorCode notServingReason,
     /// The other members.
     ///
     /// @param announcedLevel the highest format level that this member announces to them
-    public record PeersView(List<LastHeard> heard, List<Link> links, int announcedLevel) {}
+    /// @param placements     includes this member's own
+    public record PeersView(List<LastHeard> heard, List<Link> links, int announcedLevel, List<Placement> placements) {}
 }

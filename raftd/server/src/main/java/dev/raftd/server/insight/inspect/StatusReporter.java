@@ -57,7 +57,7 @@ final class StatusReporter {
                 config, peers, store(seen), seen.disk().status(), instruments.conditions().alarms(),
                 instruments.readys().seq(), (now - startNanos) / 1_000_000, activity(seen, raft.uncommittedBytes(), now),
                 new StatusResponse.FormatStatus(seen.view().store().level(), seen.peers().announcedLevel()), seen.capacity(),
-                reports.backup().get(), reports.follow().get());
+                reports.backup().get(), reports.follow().get(), seen.peers().placements());
     }
 
     private static StoreStatus store(Observation seen) {

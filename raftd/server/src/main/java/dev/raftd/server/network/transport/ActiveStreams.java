@@ -82,6 +82,12 @@ final class ActiveStreams {
         return sender != null && sender.newest != null && !sender.newest.hasEnded;
     }
 
+    /// Whether the peer's newest stream is from the process with this start id.
+    synchronized boolean isFrom(long peer, long startId) {
+        Sender sender = senders.get(peer);
+        return sender != null && sender.newest != null && sender.newest.handshake.incarnation().startId() == startId;
+    }
+
     /// Closes the connections of peers that are not members any more.
     synchronized void retain(LongPredicate isMember) {
         for (Map.Entry<Long, Sender> e : senders.entrySet()) {

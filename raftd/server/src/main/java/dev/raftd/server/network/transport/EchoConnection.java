@@ -49,7 +49,7 @@ final class EchoConnection implements EchoProbe.Echoes {
     private void send(PeerExchange open, EchoRequest request, long timeoutMillis) throws IOException {
         writing.lock();
         try {
-            open.send("POST", PeerPaths.ECHO, request.headers(), timeoutMillis);
+            open.send("POST", PeerPaths.ECHO, context.withPlacement(request.headers()), timeoutMillis);
             open.socket().write(ByteBuffer.allocate(request.bodyBytes()), timeoutMillis);
         } finally {
             writing.unlock();

@@ -1,5 +1,6 @@
 package dev.raftd.server.network.transport;
 
+import dev.raftd.server.network.transport.PeerServer.PeerServerContext;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -9,20 +10,16 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongFunction;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the requests of an [EchoProbe]. Their connection stays open for further echo requests, and serves no other call.
 final class EchoHandler {
     private static final long IDLE_SECONDS = 30;
 
-    private final Supplier<PeerUrls> peers;
-    private final LongFunction<@Nullable PeerLink> links;
+    private final PeerServerContext server;
 
-    EchoHandler(Supplier<PeerUrls> peers, LongFunction<@Nullable PeerLink> links) {
-        this.peers = peers;
-        this.links = links;
+    EchoHandler(PeerServerContext server) {
+        this.server = server;
     }
 
     BodyReader open(HttpRequest request, PeerResponder responder) {
@@ -59,13 +56,17 @@ final class EchoHandler {
                         "expected an echo request with a Content-Length of at most " + EchoRequest.BODY_BYTES_MAX);
                 return;
             }
-            if (!peers.get().isMember(echo.from())) {
+            if (!server.peers().get().isMember(echo.from())) {
                 responder.refuse(PeerRejection.UNKNOWN_MEMBER, "the echo request is not from a member");
                 return;
             }
-            PeerLink link = links.apply(echo.from());
+            PeerLink link = server.senders().links().apply(echo.from());
             if (link != null && echo.descriptors() != null) {
                 link.reported(echo.descriptors());
+            }
+            PlacementHeader announced = PlacementHeader.of(echo.from(), request.headers());
+            if (announced != null && server.streams().messages().isFrom(echo.from(), announced.startId())) {
+                server.member().receiver().peerAnnounced(announced.placement());
             }
             bodyBytes = echo.bodyBytes();
             cancelIdleTimeout();

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /// Measures the round trip to a peer's process every second, and tests whether full-size packets pass. Thread-safe.
@@ -16,6 +16,12 @@ import java.util.function.BooleanSupplier;
 final class EchoProbe {
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int SAMPLES = 4;
+    /// The distance is the shortest of this many round trips, so that a burst of load does not change it.
+    private static final int DISTANCE_SAMPLES = 15;
+    /// The first election waits for the distance, so a new connection gets up to [#SAMPLES] requests at once. A round trip below this
+    /// needs no confirmation.
+    private static final long NEAR_MILLIS = 3;
+    private static final long BURST_MILLIS_MAX = 100;
     private static final long SMALL_TIMEOUT_MILLIS = 5_000;
     private static final long LARGE_TIMEOUT_MILLIS = 1_500;
     /// On a slower path, a large request may time out although none of its packets is lost.
@@ -51,16 +57,23 @@ final class EchoProbe {
     private final boolean isSecure;
     private final BooleanSupplier isUnanswered;
     private final ArrayDeque<Long> samplesMillis = new ArrayDeque<>();
+    private final Runnable measured;
+    /// A permit sends the next small request early.
+    private final Semaphore wakeUps = new Semaphore(0);
+    private volatile long distanceMillis = -1;
     private volatile boolean isServed;
     private volatile boolean closed;
     private final AtomicInteger largeLost = new AtomicInteger();
     /// Confined to the probe's thread.
     private int roundsSinceLarge;
     private boolean hasLargeTimedOut;
+    private final ArrayDeque<Long> distancesMillis = new ArrayDeque<>();
 
     /// @param isSecure     whether the connections use TLS
     /// @param isUnanswered whether the peer leaves this member's messages unanswered; called once per round
-    EchoProbe(Echoes small, Echoes large, boolean isSecure, BooleanSupplier isUnanswered) {
+    /// @param measured     called when [#distanceMillis] has become known
+    EchoProbe(Echoes small, Echoes large, boolean isSecure, BooleanSupplier isUnanswered, Runnable measured) {
+        this.measured = measured;
         this.small = small;
         this.large = large;
         this.isSecure = isSecure;
@@ -74,6 +87,14 @@ final class EchoProbe {
     /// Called when the peer has accepted a stream.
     void streamAccepted() {
         isServed = true;
+        hurry();
+    }
+
+    /// Sends a small request now, for the sake of its headers.
+    void hurry() {
+        if (wakeUps.availablePermits() == 0) {
+            wakeUps.release();
+        }
     }
 
     void close() {
@@ -85,34 +106,80 @@ final class EchoProbe {
 
     private void run() {
         long nextNanos = System.nanoTime() + PERIOD_NANOS;
-        while (!closed) {
-            if (System.nanoTime() - nextNanos >= 0) {
-                nextNanos = System.nanoTime() + PERIOD_NANOS;
-                round();
+        try {
+            while (!closed) {
+                if (System.nanoTime() - nextNanos >= 0) {
+                    nextNanos = System.nanoTime() + PERIOD_NANOS;
+                    round();
+                }
+                if (wakeUps.tryAcquire(nextNanos - System.nanoTime(), TimeUnit.NANOSECONDS) && !closed) {
+                    earlyRound();
+                }
             }
-            LockSupport.parkNanos(nextNanos - System.nanoTime());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
         small.close();
         large.close();
     }
 
     void round() {
-        if (!isServed) {
-            forget();
+        long millis = sendSmall();
+        if (millis < 0) {
             return;
         }
+        add(millis);
+        addDistance(millis);
+        if (millis <= PROMPT_MILLIS_MAX) {
+            checkLargePackets();
+        }
+    }
+
+    /// Adds no sample, because those must be spread over time.
+    void earlyRound() {
+        long millis = sendSmall();
+        if (millis < 0 || distanceMillis >= 0) {
+            return;
+        }
+        long shortestMillis = millis;
+        long totalMillis = 0;
+        for (int sent = 1; sent < SAMPLES && shortestMillis >= NEAR_MILLIS && totalMillis < BURST_MILLIS_MAX; sent++) {
+            millis = sendSmall();
+            if (millis < 0) {
+                return;
+            }
+            shortestMillis = Math.min(shortestMillis, millis);
+            totalMillis += millis;
+        }
+        addDistance(shortestMillis);
+    }
+
+    /// Returns the round trip; -1 if the request failed.
+    private long sendSmall() {
         try {
-            long millis = small.roundTripMillis(0, SMALL_TIMEOUT_MILLIS);
-            add(millis);
-            if (millis <= PROMPT_MILLIS_MAX) {
-                checkLargePackets();
+            if (isServed) {
+                return small.roundTripMillis(0, SMALL_TIMEOUT_MILLIS);
             }
         } catch (RejectedException e) {
             // the peer logs each rejection, so wait until it accepts another stream
             isServed = false;
-            forget();
         } catch (IOException e) {
-            forget();
+            // the next round connects again
+        }
+        forget();
+        return -1;
+    }
+
+    /// Keeps the samples from before an outage: the peer has hardly moved, and a process that has just started responds slowly.
+    private void addDistance(long millis) {
+        distancesMillis.addLast(millis);
+        if (distancesMillis.size() > DISTANCE_SAMPLES) {
+            distancesMillis.removeFirst();
+        }
+        boolean isNew = distanceMillis < 0;
+        distanceMillis = Collections.min(distancesMillis);
+        if (isNew) {
+            measured.run();
         }
     }
 
@@ -156,6 +223,7 @@ final class EchoProbe {
 
     private synchronized void forget() {
         samplesMillis.clear();
+        distanceMillis = -1;
         hasLargeTimedOut = false;
         largeLost.set(0);
     }
@@ -163,6 +231,11 @@ final class EchoProbe {
     /// The shortest recent round trip, because a busy process delays only some of them; -1 if there are too few.
     synchronized long millis() {
         return samplesMillis.size() < SAMPLES ? -1 : Collections.min(samplesMillis);
+    }
+
+    /// Like [#millis], but over a longer time, and known sooner; -1 if the last request failed.
+    long distanceMillis() {
+        return distanceMillis;
     }
 
     /// See [dev.raftd.api.Evidence.PathEvidence#largeLost].

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The head of a request of an [EchoProbe]. The response has a body of the same size, and the connection stays open. The request is not
-/// authenticated, so the peer uses it only for `raftctl why`.
+/// authenticated, so the peer uses it only for `raftctl why`, except for its [PlacementHeader].
 ///
 /// @param descriptors the sender's file descriptors; null if unknown
 record EchoRequest(long from, int bodyBytes, @Nullable Descriptors descriptors) {

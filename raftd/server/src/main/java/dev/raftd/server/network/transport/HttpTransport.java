@@ -183,6 +183,17 @@ public final class HttpTransport implements Transport, AutoCloseable {
     }
 
     @Override
+    public long roundTripMillis(long peer) {
+        PeerLink link = links.get(peer);
+        return link == null ? -1 : link.roundTripMillis();
+    }
+
+    @Override
+    public void announce() {
+        links.values().forEach(PeerLink::announce);
+    }
+
+    @Override
     public List<Evidence.Link> links() {
         return new TreeMap<>(links).entrySet().stream().filter(e -> !peers.guests().contains(e.getKey()))
                 .map(e -> e.getValue().evidence(notices.exit(e.getKey()), notices.shortage(e.getKey()),

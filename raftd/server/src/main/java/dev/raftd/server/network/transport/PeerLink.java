@@ -79,7 +79,7 @@ final class PeerLink {
         snapshots = new SnapshotSender(context);
         timer = new ConnectTimer(context.dialer(), context.url(), context.metrics().roundTrips(context.name()));
         echoes = new EchoProbe(new EchoConnection(context, context.metrics().echoes(context.peer())), new EchoConnection(context, _ -> {}),
-                context.url().isSecure(), this::isUnanswered);
+                context.url().isSecure(), this::isUnanswered, context.receiver()::peerMeasured);
     }
 
     void start() {
@@ -181,6 +181,14 @@ final class PeerLink {
 
     void reported(Evidence.Descriptors report) {
         descriptors = new ReceivedDescriptors(report, System.nanoTime());
+    }
+
+    long roundTripMillis() {
+        return echoes.distanceMillis();
+    }
+
+    void announce() {
+        echoes.hurry();
     }
 
     /// Called after data on the peer's stream of messages was processed.

@@ -1,5 +1,6 @@
 package dev.raftd.server.network.transport;
 
+import dev.raftd.api.Placement;
 import dev.raftd.server.network.transport.TransportConfig.TransportLimits;
 import dev.raftd.server.replica.host.Transport.MessageReceiver;
 import dev.raftd.server.replica.host.Transport.Snapshots;
@@ -31,7 +32,12 @@ record PeerLinkContext(long peer, PeerUrl url, PeerDialer dialer, TransportLimit
     HttpHeaders handshake() {
         HttpHeaders headers = new DefaultHttpHeaders();
         handshakes.apply(peer).headers().forEach(header -> headers.add(header.getFirst(), header.getSecond()));
-        return headers;
+        return withPlacement(headers);
+    }
+
+    HttpHeaders withPlacement(HttpHeaders headers) {
+        Placement placement = receiver.placement();
+        return placement == null ? headers : new PlacementHeader(handshakes.apply(peer).incarnation().startId(), placement).addTo(headers);
     }
 
     /// Returns a log message that explains why the peer rejected the request.

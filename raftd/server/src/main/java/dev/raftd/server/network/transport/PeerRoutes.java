@@ -77,7 +77,7 @@ final class PeerRoutes {
         StreamHandler streams = new StreamHandler(server, handshakes);
         SnapshotHandler snapshots = new SnapshotHandler(server, handshakes);
         NoticeHandler notices = new NoticeHandler(server.peers(), server.member(), server.senders().notices());
-        EchoHandler echoes = new EchoHandler(server.peers(), server.senders().links());
+        EchoHandler echoes = new EchoHandler(server);
         MemberQueries queries = new MemberQueries(server.config(), server.peers(), view, server.senders().admission());
         RepairHandler repairs = new RepairHandler(server.config().clusterId(), view, server.senders().admission());
         hosts = new HostCheck(server.config().listenHost(), server.peers(), view);

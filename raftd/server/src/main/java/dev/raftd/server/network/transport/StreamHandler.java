@@ -6,6 +6,7 @@ import dev.raftd.server.network.transport.FramedBody.FrameSink;
 import dev.raftd.server.network.transport.PeerServer.PeerServerContext;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpRequest;
+import org.jspecify.annotations.Nullable;
 
 /// Serves a peer's stream of messages. Called on the event loop.
 final class StreamHandler {
@@ -23,16 +24,20 @@ final class StreamHandler {
             return BodyReader.NONE;
         }
         FramedBody body = new FramedBody(server, responder);
-        handshakes.admit(h, request, responder, () -> accept(h, body, responder));
+        PlacementHeader announced = PlacementHeader.of(h.from(), request.headers());
+        handshakes.admit(h, request, responder, () -> accept(h, announced, body, responder));
         return body;
     }
 
-    private void accept(Handshake h, FramedBody body, PeerResponder responder) {
+    private void accept(Handshake h, @Nullable PlacementHeader announced, FramedBody body, PeerResponder responder) {
         PeerStream stream = handshakes.activate(h, server.streams().messages(), responder);
         if (stream == null) {
             return;
         }
         server.member().receiver().streamOpened(h.from());
+        if (announced != null) {
+            server.member().receiver().peerAnnounced(announced.placement());
+        }
         server.senders().accepted().accept(h.from());
         FullHttpResponse response = FramedBody.continueResponse();
         response.headers().set(PeerPaths.SERVES_ECHO, 1);

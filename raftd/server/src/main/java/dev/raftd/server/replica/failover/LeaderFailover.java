@@ -1,5 +1,6 @@
 package dev.raftd.server.replica.failover;
 
+import dev.raftd.api.Ranking;
 import dev.raftd.raft.BasicStatus;
 import dev.raftd.raft.RawNode;
 import dev.raftd.raft.StateType;
@@ -27,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// 2. A member only forgets the leader and asks for pre-votes. Members that still hear the leader ignore it, so a majority must agree.
 /// 3. The witnesses are the peers whose streams have been open since before the leader's ended. Unless they form a quorum with this
 ///    member, the fault is more likely in the network than in the leader.
-/// 4. The longest log goes first, then the lowest id. A member that knows a better candidate takes no turn, and drops the requests of
-///    worse ones. Otherwise two members could grant each other's pre-votes and then split the vote.
+/// 4. The longest log goes first, then the first in the [Ranking]. A member that knows a better candidate takes no turn, and drops the
+///    requests of worse ones. Otherwise two members could grant each other's pre-votes and then split the vote.
 /// 5. With five or more voters, requests that cross can still split it. A candidate that has neither won nor lost when all witnesses have
 ///    voted takes turns again in the new term. If a voter that is no witness would have decided the vote, this costs one more election.
 ///
@@ -41,6 +42,9 @@ final class LeaderFailover {
     /// The member around the core. Called on the raft loop.
     interface Host {
         ConfState conf();
+
+        /// Any thread.
+        Ranking ranking();
 
         /// Whether this member is a voter and fit to lead.
         boolean mayLead();
@@ -61,11 +65,11 @@ final class LeaderFailover {
             return new Candidacy(request.from(), request.term(), request.logTerm(), request.index());
         }
 
-        boolean precedes(Candidacy other) {
+        boolean precedes(Candidacy other, Ranking ranking) {
             if (logTerm != other.logTerm) {
                 return logTerm > other.logTerm;
             }
-            return index != other.index ? index > other.index : Long.compareUnsigned(id, other.id) < 0;
+            return index != other.index ? index > other.index : ranking.compare(id, other.id) < 0;
         }
     }
 
@@ -160,7 +164,7 @@ final class LeaderFailover {
     boolean admitsPreVote(Message request, long nowNanos) {
         requests.put(request.from(), new PreVoteRequest(request, nowNanos));
         Candidacy known = best;
-        return known == null || known.term != request.term() || !known.precedes(Candidacy.of(request));
+        return known == null || known.term != request.term() || !known.precedes(Candidacy.of(request), host.ranking());
     }
 
     /// The earlier of `nanos` and the time at which [#run] is due.
@@ -255,7 +259,7 @@ final class LeaderFailover {
                 continue;
             }
             Candidacy known = best;
-            if (known == null || !known.precedes(Candidacy.of(request))) {
+            if (known == null || !known.precedes(Candidacy.of(request), host.ranking())) {
                 best = Candidacy.of(request);
                 current.bestRequest = request;
             } else if (!isQuorum(current.witnesses, false)) {
@@ -286,7 +290,7 @@ final class LeaderFailover {
     }
 
     private void scheduleTurns(Suspicion current, long nowNanos) {
-        current.dueNanos = nowNanos + LeaderTimeout.rank(self, host.conf(), current.witnesses) * turnNanos;
+        current.dueNanos = nowNanos + LeaderTimeout.rank(self, host.conf(), current.witnesses, host.ranking()) * turnNanos;
         current.pauseNanos = current.witnesses.size() * turnNanos + turnNanos;
     }
 

@@ -1,5 +1,6 @@
 package dev.raftd.server.replica.failover;
 
+import dev.raftd.api.Ranking;
 import dev.raftd.raft.RawNode;
 import dev.raftd.raft.StepResult;
 import dev.raftd.raftpb.ConfState;
@@ -9,6 +10,7 @@ import dev.raftd.server.replica.host.Transport;
 import dev.raftd.server.replica.loop.Inbox;
 import dev.raftd.server.replica.loop.RaftLoop;
 import dev.raftd.server.replica.loop.ReplicaParts;
+import dev.raftd.server.replica.placement.Placements;
 import dev.raftd.server.store.members.MemberView;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +26,7 @@ public final class LeaderMonitor implements LeaderFailover.Host {
     private final RaftLoop loop;
     private final Inbox inbox;
     private final Transport transport;
+    private final Placements placements;
     private final Executor later;
     private final BooleanSupplier isFitToLead;
     private final LeaderTimeout timeout;
@@ -31,6 +34,9 @@ public final class LeaderMonitor implements LeaderFailover.Host {
     /// The leader after the last turn.
     private long lastLeader;
     private boolean isFounding;
+    /// When the placements were last refreshed; -1 if they have changed since.
+    private long refreshedTick = -1;
+    private boolean wasFitToLead;
 
     /// @param later runs a task on the raft loop later
     public LeaderMonitor(ReplicaParts parts, RaftLoop loop, Executor later, BooleanSupplier isFitToLead) {
@@ -38,10 +44,11 @@ public final class LeaderMonitor implements LeaderFailover.Host {
         raft = parts.raft();
         inbox = parts.inbox();
         transport = parts.transport();
+        placements = parts.placements();
         this.loop = loop;
         this.later = later;
         this.isFitToLead = isFitToLead;
-        timeout = new LeaderTimeout(self, parts.config().timing(), raft, inbox::lastHeardTick);
+        timeout = new LeaderTimeout(self, parts.config().timing(), raft, inbox::lastHeardTick, placements);
         failover = new LeaderFailover(self, parts.config().timing(), raft, this);
     }
 
@@ -55,7 +62,13 @@ public final class LeaderMonitor implements LeaderFailover.Host {
             transport.restartSilenceTimers();
         }
         lastLeader = view.leader();
-        timeout.run(view, loop.tick(), isFitToLead.getAsBoolean());
+        boolean isFit = isFitToLead.getAsBoolean();
+        if (refreshedTick != loop.tick() || isFit != wasFitToLead) {
+            refreshedTick = loop.tick();
+            wasFitToLead = isFit;
+            placements.refresh(view, isFit && !loop.hasFailedRecently(), transport::roundTripMillis);
+        }
+        timeout.run(view, loop.tick(), isFit);
         return failover.run(nowNanos) || startFirstElection(view);
     }
 
@@ -64,11 +77,12 @@ public final class LeaderMonitor implements LeaderFailover.Host {
         isFounding = timing.electionNanos() <= TimeUnit.SECONDS.toNanos(1);
     }
 
-    /// The founder with the lowest id campaigns once, as soon as it is connected to all others. If that fails, the timeouts remain.
+    /// The best founder campaigns once, as soon as it is connected to all others and knows their places. If that fails, the timeouts
+    /// remain.
     private boolean startFirstElection(MemberView view) {
         isFounding = isFounding && view.term() <= FOUNDING_TERM;
-        if (!isFounding || !mayLead()
-                || !view.conf().voters().stream().allMatch(id -> id == self || (Long.compareUnsigned(self, id) < 0 && isConnected(id)))) {
+        if (!isFounding || !mayLead() || placements.isMeasuring()
+                || !view.conf().voters().stream().allMatch(id -> id == self || (ranking().compare(self, id) < 0 && isConnected(id)))) {
             return false;
         }
         isFounding = raft.campaign() instanceof StepResult.Refused;
@@ -95,7 +109,13 @@ public final class LeaderMonitor implements LeaderFailover.Host {
         return failover.admitsPreVote(request, nowNanos);
     }
 
+    /// A peer has announced another placement, or its round trip has become known.
+    public void placementsChanged() {
+        refreshedTick = -1;
+    }
+
     public void streamOpened(long peer) {
+        placementsChanged();
         failover.streamOpened(peer);
     }
 
@@ -110,6 +130,11 @@ public final class LeaderMonitor implements LeaderFailover.Host {
     @Override
     public ConfState conf() {
         return loop.view().conf();
+    }
+
+    @Override
+    public Ranking ranking() {
+        return placements.ranking();
     }
 
     @Override

@@ -1,8 +1,10 @@
 package dev.raftd.server.replica.failover;
 
+import dev.raftd.api.Ranking;
 import dev.raftd.raft.RawNode;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.server.replica.host.ReplicaConfig;
+import dev.raftd.server.replica.placement.Placements;
 import dev.raftd.server.store.members.MemberView;
 import java.util.Collection;
 import java.util.HashSet;
@@ -12,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides how long a follower waits for a silent leader, and how long its clients wait for the next one.
 ///
-/// The followers campaign in the order of their ids, the first one right after the election timeout. With the default timing, that is after
-/// 11, 13, 15... ticks. Later attempts have random timeouts, because the order has evidently not helped.
+/// The followers campaign in the order of the [Ranking], the first one right after the election timeout. With the default timing, that is
+/// after 11, 13, 15... ticks. Later attempts have random timeouts, because the order has evidently not helped. A member that has
+/// not known a leader since its start waits for one more election timeout if it is connected to a better one.
 ///
 /// Confined to the raft loop, except for [#isElectionExpected].
 final class LeaderTimeout {
@@ -24,15 +27,21 @@ final class LeaderTimeout {
     private final ReplicaConfig.ReplicaTiming timing;
     private final RawNode raft;
     private final LongUnaryOperator lastHeardTick;
+    private final Placements placements;
     /// The configuration for which the core's timeout was set; null if the core may have drawn a new timeout since.
     private @Nullable ConfState rankedConf;
     private long rankedTerm;
+    private Ranking ranking = Ranking.BY_ID;
     private int rankedTicks;
+    /// The term in which this member prolonged its random timeout; 0 if it has not.
+    private long yieldingTerm;
+    private boolean hasKnownLeader;
     /// When the first attempt has certainly started.
     private long redrawTick = NEVER;
     private volatile long expectedUntilTick;
 
-    LeaderTimeout(long self, ReplicaConfig.ReplicaTiming timing, RawNode raft, LongUnaryOperator lastHeardTick) {
+    LeaderTimeout(long self, ReplicaConfig.ReplicaTiming timing, RawNode raft, LongUnaryOperator lastHeardTick, Placements placements) {
+        this.placements = placements;
         this.self = self;
         this.timing = timing;
         this.raft = raft;
@@ -40,10 +49,10 @@ final class LeaderTimeout {
     }
 
     /// The number of voters among `peers` that campaign before `self`.
-    static int rank(long self, ConfState conf, Collection<Long> peers) {
+    static int rank(long self, ConfState conf, Collection<Long> peers, Ranking ranking) {
         int rank = 0;
         for (long peer : peers) {
-            if (Long.compareUnsigned(peer, self) < 0 && (conf.voters().contains(peer) || conf.votersOutgoing().contains(peer))) {
+            if (ranking.compare(peer, self) < 0 && (conf.voters().contains(peer) || conf.votersOutgoing().contains(peer))) {
                 rank++;
             }
         }
@@ -64,11 +73,14 @@ final class LeaderTimeout {
     ///
     /// @param mayLead false leaves the timeout to others, such as `Handover.avoidLeading`
     void run(MemberView view, long tick, boolean mayLead) {
+        hasKnownLeader |= view.leader() != 0;
         if (view.leader() == 0) {
             rankAgain();
             if (mayLead && tick >= redrawTick) {
                 redrawTick = NEVER;
-                raft.setRandomizedElectionTimeout(timing.electionTimeouts().next(timing.electionTicks()));
+                draw(0);
+            } else if (mayLead && !hasKnownLeader) {
+                yieldToBetterMembers(view);
             }
         } else if (view.leader() == self) {
             redrawTick = NEVER;
@@ -83,6 +95,21 @@ final class LeaderTimeout {
         }
     }
 
+    /// The core draws a new timeout in each term.
+    private void yieldToBetterMembers(MemberView view) {
+        boolean yields = placements.isMeasuring()
+                || view.conf().voters().stream().anyMatch(id -> placements.isConnected(id) && placements.ranking().outranks(id, self));
+        long term = yields ? view.term() : 0;
+        if (term != yieldingTerm) {
+            yieldingTerm = term;
+            draw(yields ? timing.electionTicks() : 0);
+        }
+    }
+
+    private void draw(int extraTicks) {
+        raft.setRandomizedElectionTimeout(timing.electionTimeouts().next(timing.electionTicks()) + extraTicks);
+    }
+
     private void expectUntil(long tick) {
         if (expectedUntilTick != tick) {
             expectedUntilTick = tick;
@@ -91,15 +118,21 @@ final class LeaderTimeout {
 
     private void rankIfChanged(MemberView view) {
         ConfState conf = view.conf();
-        if (conf.equals(rankedConf) && view.term() == rankedTerm) {
+        if (conf.equals(rankedConf) && view.term() == rankedTerm && placements.ranking() == ranking) {
             return;
         }
+        boolean isSet = conf.equals(rankedConf) && view.term() == rankedTerm;
         rankedConf = conf;
         rankedTerm = view.term();
+        ranking = placements.ranking();
         Set<Long> followers = new HashSet<>(conf.voters());
         followers.addAll(conf.votersOutgoing());
         followers.remove(view.leader());
-        rankedTicks = timeoutTicks(timing.electionTicks(), rank(self, conf, followers));
+        int ticks = timeoutTicks(timing.electionTicks(), rank(self, conf, followers, ranking));
+        if (isSet && ticks == rankedTicks) {
+            return;
+        }
+        rankedTicks = ticks;
         raft.setRandomizedElectionTimeout(rankedTicks);
     }
 

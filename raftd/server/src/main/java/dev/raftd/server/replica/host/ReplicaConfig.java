@@ -13,11 +13,11 @@ import java.time.InstantSource;
 /// @param incarnation random id of this process, which distinguishes its proposals from those made before a restart
 /// @param clientUrls  all client URLs to announce, separated by commas
 public record ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming timing, ReplicaLimits limits, long incarnation, Logger logger,
-        JourneyConfig recording, StoreLimits history, String clientUrls, Features features) {
+        JourneyConfig recording, StoreLimits history, String clientUrls, Features features, Site site) {
     /// A configuration with the default features.
     public ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming timing, ReplicaLimits limits, long incarnation, Logger logger,
             JourneyConfig recording, StoreLimits history, String clientUrls) {
-        this(self, timing, limits, incarnation, logger, recording, history, clientUrls, Features.DEFAULT);
+        this(self, timing, limits, incarnation, logger, recording, history, clientUrls, Features.DEFAULT, Site.DEFAULT);
     }
 
     /// A configuration that announces one client URL.
@@ -32,7 +32,18 @@ public record ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming ti
     }
 
     public ReplicaConfig with(Features changed) {
-        return new ReplicaConfig(self, timing, limits, incarnation, logger, recording, history, clientUrls, changed);
+        return new ReplicaConfig(self, timing, limits, incarnation, logger, recording, history, clientUrls, changed, site);
+    }
+
+    public ReplicaConfig with(Site changed) {
+        return new ReplicaConfig(self, timing, limits, incarnation, logger, recording, history, clientUrls, features, changed);
+    }
+
+    /// What the operator says about a member's location.
+    ///
+    /// @param zone empty for none
+    public record Site(int leaderPriority, String zone) {
+        public static final Site DEFAULT = new Site(0, "");
     }
 
     /// Settings for features that add entries to the log.

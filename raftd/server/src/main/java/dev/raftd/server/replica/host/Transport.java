@@ -1,6 +1,7 @@
 package dev.raftd.server.replica.host;
 
 import dev.raftd.api.Evidence;
+import dev.raftd.api.Placement;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.store.kv.FormatLevel;
@@ -35,6 +36,14 @@ public interface Transport {
     /// connection just when an election needs it.
     default void restartSilenceTimers() {}
 
+    /// The shortest recent round trip to a member's process; -1 if the member does not respond, or has not been measured yet.
+    default long roundTripMillis(long peer) {
+        return -1;
+    }
+
+    /// Sends [MessageReceiver#placement] to the other members now. The transport also repeats it about once a second. Any thread.
+    default void announce() {}
+
     /// The state of the connections to the other members; empty if there are none. Any thread.
     List<Evidence.Link> links();
 
@@ -61,6 +70,17 @@ public interface Transport {
 
         /// A member has opened its stream of messages, which replaces any earlier one. Called before the stream's first message.
         default void streamOpened(long peer) {}
+
+        /// What this member announces to its peers; null for nothing.
+        default @Nullable Placement placement() {
+            return null;
+        }
+
+        /// A member has announced its placement: right after [#streamOpened], and again later.
+        default void peerAnnounced(Placement placement) {}
+
+        /// [Transport#roundTripMillis] has become known for a member.
+        default void peerMeasured() {}
 
         /// A member's newest stream of messages has ended. Called after the stream's last message.
         default void streamEnded(long peer) {}

@@ -1,10 +1,19 @@
 package dev.raftd.server.replica.loop;
 
+import dev.raftd.MemberIds;
+import dev.raftd.api.Member;
+import dev.raftd.api.Placement;
 import dev.raftd.condition.Conditions;
 import dev.raftd.condition.Effects;
 import dev.raftd.condition.MemberCondition;
+import dev.raftd.raft.BasicStatus;
+import dev.raftd.raft.Logger;
 import dev.raftd.raft.RawNode;
 import dev.raftd.server.replica.host.ReplicaConfig;
+import dev.raftd.server.replica.placement.Placements;
+import dev.raftd.server.replica.placement.Succession;
+import dev.raftd.server.store.members.MemberView;
+import dev.raftd.tracker.ProgressState;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,6 +29,8 @@ final class Handover {
     private final ReplicaConfig config;
     private final long self;
     private final RawNode raft;
+    private final Placements placements;
+    private final Succession succession;
     private int transferCount;
 
     Handover(ReplicaParts parts, LoopState state) {
@@ -29,27 +40,59 @@ final class Handover {
         config = parts.config();
         raft = parts.raft();
         self = config.self().id();
+        placements = parts.placements();
+        succession = new Succession(self, config.timing().tickMillis(), config.timing().electionTicks());
     }
 
     private boolean avoidsLeading() {
         return conditions.any(Effects::leadsLast);
     }
 
-    /// The active voter with the most up-to-date log, other than this member; 0 if there is none. See also [#nextInTurn].
+    /// See [Succession#successor] and [#nextInTurn].
     long successor() {
-        if (avoidsLeading()) {
-            return nextInTurn();
-        }
-        // not by recentActive, which is false for all members right after a quorum check
-        long[] bestId = {0};
-        long[] bestMatch = {0};
+        return avoidsLeading() ? nextInTurn() : succession.successor(leadership(), state.tick());
+    }
+
+    private Succession.Leadership leadership() {
+        List<Long> leaving = state.view().members().stream().filter(Handover::isLeaving).map(Member::id).toList();
+        List<Succession.Heir> heirs = new ArrayList<>();
         raft.withProgress((id, progress) -> {
-            if (id != self && !progress.isLearner() && inbox.isActive(id, state.tick()) && progress.match() >= bestMatch[0]) {
-                bestId[0] = id;
-                bestMatch[0] = progress.match();
+            // not by recentActive, which is false for all members right after a quorum check
+            if (id != self && !progress.isLearner() && inbox.isActive(id, state.tick())) {
+                Placement announced = placements.of(id);
+                heirs.add(new Succession.Heir(
+                        leaving.contains(id) ? announced.with(announced.majorityMillis(), Placement.Availability.LEADS_LAST) : announced,
+                        progress.match(), progress.state() == ProgressState.REPLICATE));
             }
         });
-        return bestId[0];
+        return new Succession.Leadership(placements.own(), raft.logState().lastIndex(), heirs);
+    }
+
+    private static boolean isLeaving(Member member) {
+        return member.pendingRole() != null && member.pendingRole().becomes().equals(Member.PendingRole.REMOVED);
+    }
+
+    /// Whether this member gave up its leadership, or lost it, so recently that it should not attract it again.
+    boolean hasFailedRecently() {
+        return succession.hasFailedRecently(state.tick());
+    }
+
+    void ticked(LeaderChecks checks) {
+        avoidLeading();
+        MemberView view = state.view();
+        if (view.leader() != 0) {
+            succession.observe(view.leader(), view.term(), inbox.transferTerm(), state.tick());
+        }
+        BasicStatus status = raft.basicStatus();
+        // a transfer would fail the request for a membership change
+        if (!checks.leadsWithCurrentMembers() || status.lead() != self || status.leadTransferee() != 0 || checks.isChangePending()) {
+            return;
+        }
+        Succession.Transfer due = succession.ticked(leadership(), state.tick());
+        if (due != null) {
+            config.logger().log(Logger.Level.INFO, "transferring the leadership to " + MemberIds.member(due.to()) + ": " + due.reason());
+            raft.transferLeader(due.to());
+        }
     }
 
     /// Prefers the members that are known to be correct. These may be unknown or replaced, so the candidates take turns: two diverged
@@ -68,17 +111,18 @@ final class Handover {
         return candidates.isEmpty() ? 0 : candidates.get(Math.floorMod(transferCount, candidates.size()));
     }
 
-    /// Transfers leadership if another member can take over.
+    /// Transfers leadership because of a fault of this member, if another one can take over.
     void transferLeadership() {
         long to = state.view().leads() ? successor() : 0;
         if (to != 0) {
             transferCount++;
+            succession.failed(state.tick());
             raft.transferLeader(to);
         }
     }
 
     /// A member whose store has diverged keeps voting and replicating its log, but leads only if no other member can.
-    void avoidLeading() {
+    private void avoidLeading() {
         if (!avoidsLeading()) {
             return;
         }

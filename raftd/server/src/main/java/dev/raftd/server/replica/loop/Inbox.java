@@ -29,6 +29,8 @@ public final class Inbox {
     /// The peers whose process has ended since their last message.
     private final Set<Long> down = ConcurrentHashMap.newKeySet();
 
+    private volatile long transferTerm;
+
     public Inbox(long self, int electionTicks, Counters counters, PeerAlarms alarms, JourneyRecorder journeys) {
         this.self = self;
         this.electionTicks = electionTicks;
@@ -48,6 +50,11 @@ public final class Inbox {
         if (!isRelayed(message.type())) {
             lastHeardTicks.put(message.from(), tick);
             down.remove(message.from());
+        }
+        if (message.type() == MessageType.MSG_TIMEOUT_NOW) {
+            transferTerm = message.term() + 1;
+        } else if (message.type() == MessageType.MSG_VOTE && message.context().length > 0) {
+            transferTerm = message.term();
         }
         if (message.type() == MessageType.MSG_PROP && !isReadable(message.entries())) {
             counters.unreadableProposals.increment();
@@ -82,6 +89,11 @@ public final class Inbox {
     public List<LastHeard> heard(long tick, long tickMillis) {
         return new TreeMap<>(lastHeardTicks).entrySet().stream().map(e -> new LastHeard(e.getKey(), (tick - e.getValue()) * tickMillis))
                 .toList();
+    }
+
+    /// The term of the last campaign that a leader requested, as far as this member knows.
+    long transferTerm() {
+        return transferTerm;
     }
 
     /// 0 if the member was never heard from.

@@ -39,7 +39,7 @@ final class LoopTicker {
         loop.faults.ticked();
         storage.writer().ticked();
         loop.disk.ticked();
-        loop.handover.avoidLeading();
+        loop.handover.ticked(loop.checks);
         if (!conditions.any(Effects::isWithdrawn)) {
             storage.maintenance().ticked(tickMillis);
         }

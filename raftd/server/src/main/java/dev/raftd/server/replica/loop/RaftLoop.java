@@ -225,6 +225,11 @@ public final class RaftLoop {
         return parts.handover.successor();
     }
 
+    /// See [Handover#hasFailedRecently].
+    public boolean hasFailedRecently() {
+        return parts.handover.hasFailedRecently();
+    }
+
     // events
 
     /// Tells the transport the members. The replica also calls it once before the loop starts.

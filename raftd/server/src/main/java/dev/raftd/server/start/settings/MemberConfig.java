@@ -19,6 +19,7 @@ import dev.raftd.server.network.tls.TlsSetupException;
 import dev.raftd.server.protocol.etcd.EtcdServices;
 import dev.raftd.server.protocol.http.Route;
 import dev.raftd.server.protocol.source.SourceAccess;
+import dev.raftd.server.replica.host.ReplicaConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// @param backup null without a continuous backup
 public record MemberConfig(ClusterConfig cluster, ListenerConfig listeners, Timing timing, StorageConfig storage, ClientLimits limits,
         SecurityOptions security, @Nullable ArchiveSettings backup, SourceAccess follow, RecordingConfig recording,
-        ProcessOptions process) {
+        ProcessOptions process, ReplicaConfig.Site site) {
 
     /// @param heartbeat heartbeat interval, which is also the duration of a tick
     /// @param election  time without a heartbeat after which the followers replace the leader
@@ -130,7 +131,8 @@ public record MemberConfig(ClusterConfig cluster, ListenerConfig listeners, Timi
                 sources.dialect() == Dialect.ETCD ? ExitStatus.OK : ExitStatus.REMOVED);
         return new MemberConfig(cluster, listeners, Timing.of(sources), storage, ClientLimits.of(sources),
                 new SecurityOptions(TlsOptions.read(sources), AuthOptions.auth(sources), AuthOptions.audit(sources)),
-                BackupOptions.read(sources, storage.dataDir()), FollowOptions.read(sources), recording, process);
+                BackupOptions.read(sources, storage.dataDir()), FollowOptions.read(sources), recording, process,
+                new ReplicaConfig.Site(sources.get(LEADER_PRIORITY), sources.get(ZONE, "")));
     }
 
     public long id() {
@@ -154,7 +156,7 @@ public record MemberConfig(ClusterConfig cluster, ListenerConfig listeners, Timi
     }
 
     public MemberConfig with(ClusterConfig other) {
-        return new MemberConfig(other, listeners, timing, storage, limits, security, backup, follow, recording, process);
+        return new MemberConfig(other, listeners, timing, storage, limits, security, backup, follow, recording, process, site);
     }
 
     /// How this member divides the heap of the current process.

@@ -1,6 +1,7 @@
 package dev.raftd.server.start.settings;
 
 import dev.raftd.api.ByteSizes;
+import dev.raftd.api.Placement;
 import dev.raftd.server.base.exit.UsageException;
 import dev.raftd.text.TimeText;
 import java.math.BigInteger;
@@ -55,5 +56,11 @@ public final class OptionValues {
         if (!holds) {
             throw new UsageException(message);
         }
+    }
+
+    static String zone(String flag, String text) throws UsageException {
+        check(text.isEmpty() || Placement.ZONE.matcher(text).matches(), flag + ": '" + text
+                + "' is not a valid zone; use up to 63 letters, digits and the signs . _ : / -, and begin with a letter or a digit");
+        return text;
     }
 }

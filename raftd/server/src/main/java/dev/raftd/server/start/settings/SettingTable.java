@@ -66,6 +66,12 @@ public final class SettingTable {
             "Let a removed member set its data aside and join as a new member at its next start. Until then, it waits instead "
                     + "of exiting. Needs --self-repair")
             .with(SEPARATE_VALUE);
+    static final Setting<Integer> LEADER_PRIORITY = add("leader-priority", INT,
+            "Preference for this member as the leader; may be negative. The healthy voter with the highest priority leads")
+            .byDefault("0");
+    static final Setting<String> ZONE = add("zone", new ValueType<>("NAME", ValueType.Shape.TEXT, OptionValues::zone),
+            "Data centre or availability zone of this member. 'raftctl why' warns if the loss of one zone would stop writes")
+            .with(MAY_BE_EMPTY);
     static final Setting<Integer> MAX_LEARNERS = add("max-learners", INT, "Maximum number of learners that clients of etcd's API can add")
             .byDefault("2147483647", "1");
     static final Setting<Boolean> STRICT_RECONFIG_CHECK = add("strict-reconfig-check", SWITCH,

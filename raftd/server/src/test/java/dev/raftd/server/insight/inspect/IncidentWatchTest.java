@@ -41,7 +41,7 @@ class IncidentWatchTest {
         int before = log.since(Long.MIN_VALUE).size();
         MemberView view = new MemberView(null, null, null, leader, 5, StateType.FOLLOWER, Map.of());
         watch.sample(new Observation(view, null, 0, null, loop, cpu, null,
-                new Observation.PeersView(List.of(), List.of(link), FormatLevel.NEWEST)), List.of(),
+                new Observation.PeersView(List.of(), List.of(link), FormatLevel.NEWEST, List.of())), List.of(),
                 syncMillis, nowMillis);
         return log.since(Long.MIN_VALUE).stream().skip(before)
                 .map(incident -> incident.code() + " " + incident.member() + ": " + incident.detail()).toList();

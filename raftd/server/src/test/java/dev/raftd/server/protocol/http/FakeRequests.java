@@ -330,7 +330,7 @@ public final class FakeRequests implements Requests, Inspection {
                 new ActivityStatus(new Totals(2, 2, 1, 1, 1), new DiskTotals(2, 2, 2_000_000, 1_500_000, 1_500_000),
                         new MessageTotals(9, 9),
                         new Queues(0, 0, 0, 0), 0, null),
-                null, null, null, follow);
+                null, null, null, follow, List.of());
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.raftd.server.replica.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.Ranking;
 import dev.raftd.raft.Config;
 import dev.raftd.raft.MemoryStorage;
 import dev.raftd.raft.RawNode;
@@ -35,6 +36,7 @@ final class LeaderFailoverTest {
         final LeaderFailover failover;
         private final long id;
         private final ConfState conf;
+        Ranking ranking = Ranking.BY_ID;
         boolean mayLead = true;
         long silentTicks;
         private long nowMillis;
@@ -54,6 +56,11 @@ final class LeaderFailoverTest {
         @Override
         public ConfState conf() {
             return conf;
+        }
+
+        @Override
+        public Ranking ranking() {
+            return ranking;
         }
 
         @Override

@@ -110,6 +110,7 @@ final class RecordedSettingsTest {
         Map<String, Object> parts = new TreeMap<>();
         parts.put("id", config.id());
         parts.put("name", config.name());
+        parts.put("site", config.site());
         parts.put("peers", config.cluster().peers());
         parts.put("join", config.cluster().join());
         parts.put("token", config.cluster().token());
