@@ -1,4 +1,6 @@
 package dev.raftd.api;
 
-/// The member to transfer leadership to.
-public record TransferRequest(long to) {}
+import org.jspecify.annotations.Nullable;
+
+/// @param to the member to transfer leadership to; null for the best other voter
+public record TransferRequest(@Nullable Long to) {}

@@ -119,6 +119,7 @@ public enum CauseCode {
     CLIENT_PORT_SILENT(
             "send requests to the other members; check the network and the firewalls on the path to that URL, "
                     + "and the member's --listen-client, open-file limit and CPU"),
+    LEADER_MISPLACED("transfer the leadership to the member that the cause names"),
     ROLLED_BACK("restore the timeline that has the lost revisions, or accept the loss with 'raftctl backup clear-alarm'"),
     BACKUP_BEHIND("check the target of --backup-to and the way to it; the leader retries and catches up by itself"),
     CERTIFICATE_EXPIRING("renew the certificate and overwrite the file; the member reloads it without a restart"),

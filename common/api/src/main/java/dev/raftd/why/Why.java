@@ -52,7 +52,7 @@ public final class Why {
         Diagnosis ofMachines = ranked(state, new TimingTrouble(state).addTo(new Instability(state).addTo(current)));
         Diagnosis all = new CopyTrouble(state).addTo(new TlsTrouble(state).addTo(ClientTrouble.addTo(ofMachines, state)));
         Diagnosis withWaiting = WaitingMembers.addTo(new BackupTrouble(state).addTo(all), survey.silent(), state.leader() != null);
-        Diagnosis placed = PlaceTrouble.addTo(withWaiting, state);
+        Diagnosis placed = new LeaderPlace(state).addTo(PlaceTrouble.addTo(withWaiting, state));
         return SeparateClusters.addTo(question instanceof WhyQuestion.Newest ? RefusedWrites.addTo(placed, state) : placed, survey);
     }
 

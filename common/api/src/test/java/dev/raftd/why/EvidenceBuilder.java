@@ -18,6 +18,7 @@ import dev.raftd.api.Evidence.WaitingRequests;
 import dev.raftd.api.Evidence.Writer;
 import dev.raftd.api.FollowStatus;
 import dev.raftd.api.Member;
+import dev.raftd.api.Placement;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.api.StatusResponse.ActivityStatus;
 import dev.raftd.api.StatusResponse.ConfigStatus;
@@ -105,6 +106,7 @@ final class EvidenceBuilder {
     Evidence.LogGrowth growth;
     List<Evidence.RefusedVote> refusals = List.of();
     List<Alarm> alarms = List.of();
+    List<Placement> placements = List.of();
     Writer writer = new Writer(false, 1 << 30, 0, 0, new Evidence.RecentSyncs(3, 3, 0), null);
     List<LastHeard> heard = new ArrayList<>();
 
@@ -192,7 +194,7 @@ final class EvidenceBuilder {
                 1,
                 uptimeMillis, new ActivityStatus(new Totals(0, 0, 0, 0, 0), new DiskTotals(0, 0, 0, 0, slowSyncMillis * 1_000_000),
                         new MessageTotals(0, 0), new Queues(0, 0, 0, 0), 0, null),
-                null, null, backup, follow, List.of());
+                null, null, backup, follow, placements);
     }
 
     private Writer diskWriter() {

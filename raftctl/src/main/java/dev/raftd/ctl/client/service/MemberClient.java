@@ -9,6 +9,7 @@ import dev.raftd.ctl.client.ApiRequest;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.RequestTarget;
+import org.jspecify.annotations.Nullable;
 
 /// Lists and changes the members, and transfers the leadership.
 public final class MemberClient {
@@ -38,7 +39,8 @@ public final class MemberClient {
         return cluster.send(ApiRequest.idempotent(change.method(), target, body == null ? null : cluster.json(body), ChangePreview.class));
     }
 
-    public TransferResponse transfer(long to) throws RequestException {
+    /// @param to null for the best other voter
+    public TransferResponse transfer(@Nullable Long to) throws RequestException {
         return cluster.send(cluster.unrepeatableWrite("POST", Paths.TRANSFER, new TransferRequest(to), TransferResponse.class));
     }
 }

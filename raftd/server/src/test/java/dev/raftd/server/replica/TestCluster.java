@@ -50,7 +50,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongBinaryOperator;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster of replicas in one thread and in virtual time. It runs their loops, log writers, background tasks and the network.
@@ -86,6 +88,8 @@ public final class TestCluster {
         Budgets budgets;
         /// Takes effect at the next start.
         public ReplicaConfig.Features features = ReplicaConfig.Features.DEFAULT;
+        /// Takes effect at the next start.
+        public ReplicaConfig.Site site = ReplicaConfig.Site.DEFAULT;
         /// Runs during the next sync.
         @Nullable
         Runnable duringSync;
@@ -128,6 +132,11 @@ public final class TestCluster {
         }
 
         @Override
+        public long roundTripMillis(long peer) {
+            return roundTripsMillis == null || !isLinked(from, peer) ? -1 : roundTripsMillis.applyAsLong(from, peer);
+        }
+
+        @Override
         public void send(Message message) {
             if (members.get(from).containsKey(message.to())) {
                 wire.add(new Delivery(from, message.to(), message));
@@ -151,6 +160,8 @@ public final class TestCluster {
     PeerProbe probe = PeerProbe.NONE;
     /// What each transport reports about its connections.
     public List<Evidence.Link> links = List.of();
+    /// What the members measure between each other; messages still take no time. If null, they announce no placements.
+    public @Nullable LongBinaryOperator roundTripsMillis;
     FlightRecording flightRecording = FlightRecording.OFF;
     private final Random random;
     private final Map<Long, Map<Long, String>> members = new TreeMap<>();
@@ -230,7 +241,7 @@ public final class TestCluster {
         Random timeouts = new Random(random.nextLong());
         ReplicaConfig config = new ReplicaConfig(self,
                 new ReplicaConfig.ReplicaTiming(TICK_MILLIS, ELECTION_TICKS, ticks -> ticks + timeouts.nextInt(ticks)), limits, runs,
-                Logger.SILENT, recording, history).with(node.features);
+                Logger.SILENT, recording, history).with(node.features).with(node.site);
         node.recovered = recovered;
         node.auth = AuthListener.NONE;
         node.replica = new Replica(config, recovered, bootstrap,
@@ -275,6 +286,22 @@ public final class TestCluster {
             node.diskStalled = false;
         }
         return nowNanos;
+    }
+
+    private boolean isLinked(long one, long other) {
+        return Stream.of(one, other).map(nodes::get).allMatch(node -> node != null && node.replica != null)
+                && !cut.contains(new Link(one, other)) && !cut.contains(new Link(other, one));
+    }
+
+    private void announcePlacements() {
+        for (long from : roundTripsMillis == null ? Set.<Long>of() : nodes.keySet()) {
+            nodes.keySet().stream().filter(to -> to != from && isLinked(from, to)).map(this::replica).forEach(receiver -> {
+                if (!receiver.placements().isConnected(from)) {
+                    receiver.streamOpened(from);
+                }
+                receiver.peerAnnounced(replica(from).placement());
+            });
+        }
     }
 
     /// Cuts the power. Synced data survives, and a random part of the rest.
@@ -406,6 +433,7 @@ public final class TestCluster {
             settle();
             nowNanos += TICK_MILLIS * 1_000_000;
             notifyRemoved();
+            announcePlacements();
             settle();
         }
     }

@@ -269,6 +269,10 @@ final class MaintenanceService {
             call.end(EtcdErrors.NOT_LEADER);
             return;
         }
+        if (request.getTargetID() == 0) {
+            call.end(EtcdErrors.BAD_TRANSFEREE);
+            return;
+        }
         gate.members().transfer(call.caller(), request.getTargetID(), result -> {
             if (result instanceof Result.Failed<TransferResponse>(Failure failure) && failure.code() == ErrorCode.MEMBER_NOT_FOUND) {
                 call.end(EtcdErrors.BAD_TRANSFEREE);

@@ -1,5 +1,6 @@
 package dev.raftd.server.protocol.rest;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import dev.raftd.api.ChangePreview;
@@ -19,6 +20,7 @@ import dev.raftd.server.protocol.http.Query;
 import dev.raftd.server.store.members.MemberChange;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +30,8 @@ final class MembersEndpoint {
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "[::]");
 
     private final ObjectReader addReader = JsonBodies.reader(MemberAddRequest.class);
-    private final ObjectReader transferReader = JsonBodies.reader(TransferRequest.class);
+    private final ObjectReader transferReader = JsonBodies.reader(TransferRequest.class)
+            .without(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
     private final ObjectReader replaceReader = JsonBodies.reader(MemberReplaceRequest.class);
     private final ObjectWriter previewWriter = JsonBodies.writer(ChangePreview.class);
     private final ObjectWriter membersWriter = JsonBodies.writer(MembersResponse.class);
@@ -77,8 +80,11 @@ final class MembersEndpoint {
     void transfer(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
         TransferRequest transfer = JsonBodies.read(transferReader, request.body());
-        requireMemberId(transfer.to());
-        atLeader(request, exchange, () -> gate.members().transfer(exchange.caller(), transfer.to(), exchange.reply(transferWriter)));
+        if (transfer.to() != null) {
+            requireMemberId(transfer.to());
+        }
+        long to = Objects.requireNonNullElse(transfer.to(), 0L);
+        atLeader(request, exchange, () -> gate.members().transfer(exchange.caller(), to, exchange.reply(transferWriter)));
     }
 
     private void atLeader(ClientRequest request, Exchange exchange, Runnable serveLocally) {

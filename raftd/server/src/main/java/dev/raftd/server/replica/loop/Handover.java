@@ -72,6 +72,10 @@ final class Handover {
         return member.pendingRole() != null && member.pendingRole().becomes().equals(Member.PendingRole.REMOVED);
     }
 
+    boolean isDrained(long member) {
+        return placements.of(member).availability() == Placement.Availability.DRAINED;
+    }
+
     /// Whether this member gave up its leadership, or lost it, so recently that it should not attract it again.
     boolean hasFailedRecently() {
         return succession.hasFailedRecently(state.tick());

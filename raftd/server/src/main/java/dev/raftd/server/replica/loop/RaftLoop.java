@@ -225,6 +225,10 @@ public final class RaftLoop {
         return parts.handover.successor();
     }
 
+    public boolean isDrained(long member) {
+        return parts.handover.isDrained(member);
+    }
+
     /// See [Handover#hasFailedRecently].
     public boolean hasFailedRecently() {
         return parts.handover.hasFailedRecently();

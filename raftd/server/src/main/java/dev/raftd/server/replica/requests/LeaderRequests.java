@@ -75,15 +75,21 @@ final class LeaderRequests {
         }
     }
 
-    void transfer(long to, Reply<TransferResponse> reply) {
+    /// @param target 0 for the best other voter
+    void transfer(long target, Reply<TransferResponse> reply) {
         asLeader(reply, raft -> {
             MemberView view = loop.view();
-            if (to == config.self().id()) {
+            long to = target == 0 ? loop.successor() : target;
+            if (to == 0) {
+                reply.failed(Failure.notApplied(ErrorCode.TRANSFER_FAILED, "no other voter responds to the leader"));
+            } else if (to == config.self().id()) {
                 reply.ok(new TransferResponse(to, view.term()));
             } else if (!view.isVoter(to)) {
                 ErrorCode code = view.isLearner(to) ? ErrorCode.TRANSFER_FAILED : ErrorCode.MEMBER_NOT_FOUND;
                 reply.failed(Failure.notApplied(code, MemberIds.member(to)
                         + (view.isLearner(to) ? " is a learner and cannot lead" : " does not exist")));
+            } else if (loop.isDrained(to)) {
+                reply.failed(Failure.notApplied(ErrorCode.TRANSFER_FAILED, MemberIds.member(to) + " is drained, and would not keep the leadership"));
             } else {
                 loop.transfer(to, reply);
             }

@@ -68,6 +68,22 @@ class EchoProbeTest {
     }
 
     @Test
+    void theDistanceIsKnownAtOnceAndOutlastsABurstOfLoadAndAnOutage() {
+        EchoProbe probe = probe(false);
+        assertThat(probe.distanceMillis()).isEqualTo(-1);
+        probe.earlyRound();
+        assertThat(probe.distanceMillis()).isEqualTo(1);
+        assertThat(small.requests).as("a short round trip needs no confirmation").hasSize(1);
+        small.millis = 250;
+        assertThat(rounds(probe, 10).distanceMillis()).isEqualTo(1);
+        small.bodyBytesMax = -1;
+        assertThat(rounds(probe, 1).distanceMillis()).isEqualTo(-1);
+        small.bodyBytesMax = 0;
+        assertThat(rounds(probe, 1).distanceMillis()).isEqualTo(1);
+        assertThat(rounds(probe, 4).distanceMillis()).isEqualTo(250);
+    }
+
+    @Test
     void largeRequestsAreLostUntilOnePasses() {
         large.bodyBytesMax = 1_000;
         EchoProbe probe = rounds(probe(false), 3);

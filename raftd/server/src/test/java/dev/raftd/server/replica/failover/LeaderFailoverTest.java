@@ -2,6 +2,7 @@ package dev.raftd.server.replica.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.Placement;
 import dev.raftd.api.Ranking;
 import dev.raftd.raft.Config;
 import dev.raftd.raft.MemoryStorage;
@@ -152,6 +153,25 @@ final class LeaderFailoverTest {
         }
         assertThat(first.turns).containsExactly(0L, 40L, 120L, 280L);
         assertThat(second.turns).containsExactly(20L, 60L, 140L, 300L);
+    }
+
+    @Test
+    void theBetterPlacedFollowerGoesFirstUnlessItsLogIsShorter() {
+        for (TestFollower follower : List.of(first, second)) {
+            follower.ranking = Ranking.of(List.of(new Placement(2, 0, "", 40, Placement.Availability.READY),
+                    new Placement(3, 0, "", 2, Placement.Availability.READY)));
+            follower.leaderDies();
+        }
+        second.preVoteRequest(2, LAST_INDEX);
+        assertThat(second.grants).isEmpty();
+        first.preVoteRequest(3, LAST_INDEX);
+        first.pass(2_000);
+        assertThat(second.turns).startsWith(0L);
+        assertThat(first.turns).isEmpty();
+        assertThat(first.grants).containsExactly(3L);
+
+        second.preVoteRequest(2, LAST_INDEX + 1);
+        assertThat(second.grants).containsExactly(2L);
     }
 
     @Test
