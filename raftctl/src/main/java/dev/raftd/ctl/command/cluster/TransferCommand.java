@@ -33,8 +33,7 @@ public final class TransferCommand implements Callable<Integer> {
 
     private final Invocation invocation;
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "ID", converter = MemberArgument.Converter.class,
-            description = MemberArgument.DESCRIPTION)
+    @Parameters(index = "0", arity = "0..1", paramLabel = "ID", converter = MemberArgument.Converter.class, description = MemberArgument.DESCRIPTION)
     private @Nullable MemberArgument member;
 
     public TransferCommand(Invocation invocation) {

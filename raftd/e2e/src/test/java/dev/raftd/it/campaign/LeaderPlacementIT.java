@@ -43,7 +43,8 @@ final class LeaderPlacementIT {
         for (Member member : cluster.members()) {
             await(cluster, "placements", () -> member.status().log().lastIndex() == leader.status().log().lastIndex()
                     && member.status().placements().stream()
-                            .filter(each -> each.availability() == Placement.Availability.READY && each.majorityMillis() >= 0).count() == 3);
+                            .filter(each -> each.availability() == Placement.Availability.READY && each.majorityMillis() >= 0)
+                            .count() == 3);
         }
         return leader;
     }

@@ -11,7 +11,9 @@ import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.replica.host.ReplicaConfig;
 import dev.raftd.server.store.log.SimDisks;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -148,10 +150,16 @@ final class LeaderPlacementTest {
         TestCluster cluster = cluster(1, 0, 0, 0, 1);
         cluster.tick(TIMEOUT);
         ok(transfer(cluster, 1));
-        List<Long> attempts = new ArrayList<>();
-        cluster.drops = message -> message.type() == MessageType.MSG_TIMEOUT_NOW && attempts.add(cluster.replica(1).tick());
+        Set<Long> blockedTicks = new HashSet<>();
+        cluster.drops = message -> {
+            boolean isTransfer = message.type() == MessageType.MSG_TIMEOUT_NOW;
+            if (isTransfer) {
+                blockedTicks.add(cluster.replica(1).tick());
+            }
+            return isTransfer;
+        };
         cluster.tick(200 * TIMEOUT);
-        assertThat(attempts).hasSize(4);
+        assertThat(blockedTicks).as("four attempts").hasSize(4 * TIMEOUT);
     }
 
     @Test

@@ -49,7 +49,8 @@ public final class MemberGate {
 
     /// @param to 0 for the best other voter
     public void transfer(Caller caller, long to, Reply<TransferResponse> reply) {
-        guard.administer(caller, Action.Administration.TRANSFER_LEADERSHIP, to == 0 ? "to the best voter" : "to " + MemberIds.member(to), reply,
+        guard.administer(caller, Action.Administration.TRANSFER_LEADERSHIP, to == 0 ? "to the best voter" : "to " + MemberIds.member(to),
+                reply,
                 (requests, audited) -> requests.transfer(to, audited));
     }
 }

@@ -89,7 +89,8 @@ final class LeaderRequests {
                 reply.failed(Failure.notApplied(code, MemberIds.member(to)
                         + (view.isLearner(to) ? " is a learner and cannot lead" : " does not exist")));
             } else if (loop.isDrained(to)) {
-                reply.failed(Failure.notApplied(ErrorCode.TRANSFER_FAILED, MemberIds.member(to) + " is drained, and would not keep the leadership"));
+                reply.failed(Failure.notApplied(ErrorCode.TRANSFER_FAILED,
+                        MemberIds.member(to) + " is drained, and would not keep the leadership"));
             } else {
                 loop.transfer(to, reply);
             }
