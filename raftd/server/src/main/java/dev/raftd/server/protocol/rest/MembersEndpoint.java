@@ -1,6 +1,5 @@
 package dev.raftd.server.protocol.rest;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import dev.raftd.api.ChangePreview;
@@ -30,8 +29,7 @@ final class MembersEndpoint {
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "[::]");
 
     private final ObjectReader addReader = JsonBodies.reader(MemberAddRequest.class);
-    private final ObjectReader transferReader = JsonBodies.reader(TransferRequest.class)
-            .without(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
+    private final ObjectReader transferReader = JsonBodies.reader(TransferRequest.class);
     private final ObjectReader replaceReader = JsonBodies.reader(MemberReplaceRequest.class);
     private final ObjectWriter previewWriter = JsonBodies.writer(ChangePreview.class);
     private final ObjectWriter membersWriter = JsonBodies.writer(MembersResponse.class);

@@ -267,7 +267,7 @@ class BadInputTest extends ServerTest {
                 Arguments.of("/v1/members", "{\"id\":4,\"peerUrl\":\"http://a:1/x\",\"learner\":false}"),
                 Arguments.of("/v1/members", "{\"id\":4,\"peerUrl\":\"http://u@a:1\",\"learner\":false}"),
                 Arguments.of("/v1/members", "{\"id\":4,\"peerUrl\":\"a b\",\"learner\":false}"), Arguments.of("/v1/transfer", "{\"to\":0}"),
-                Arguments.of("/v1/transfer", "{\"to\":-1}"));
+                Arguments.of("/v1/transfer", "{\"to\":-1}"), Arguments.of("/v1/transfer", "{}"));
     }
 
     @ParameterizedTest
