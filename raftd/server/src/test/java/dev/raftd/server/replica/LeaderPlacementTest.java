@@ -101,6 +101,18 @@ final class LeaderPlacementTest {
     }
 
     @Test
+    void aFarMemberThatTookOverForItsPriorityGivesWayToANearOneWithTheSame() {
+        TestCluster cluster = cluster(1, 3, 0, 1, 1);
+        cluster.tick(TIMEOUT);
+        ok(transfer(cluster, 1));
+        cluster.kill(2);
+        ticksUntilItLeads(cluster, 3);
+        cluster.tick(5 * TIMEOUT);
+        cluster.start(2);
+        assertThat(ticksUntilItLeads(cluster, 2)).isLessThan(5 * TIMEOUT);
+    }
+
+    @Test
     void anOperatorsTransferOutweighsDistanceButNotPriority() {
         TestCluster cluster = cluster(1, 1, 0, 0, 0);
         cluster.tick(TIMEOUT);

@@ -74,7 +74,7 @@ public final class Succession {
     private long leader;
     private long leaderTerm;
     private long leaderSinceTick;
-    /// The member that transferred the leadership to this one and is still running; 0 for none.
+    /// The member that transferred the leadership to this one although it could have kept it; 0 for none.
     private long chosenBy;
     /// The target of this member's unfinished transfer; 0 for none.
     private long target;
@@ -148,12 +148,16 @@ public final class Succession {
         }
         measure(now, tick);
         if (tick - leaderSinceTick <= (long) PREDECESSOR_TIMEOUTS * electionTicks
-                && now.heirs.stream().noneMatch(heir -> heir.id() == chosenBy && heir.placement.availability() == Availability.READY)) {
+                && now.heirs.stream().noneMatch(heir -> heir.id() == chosenBy && hadAChoice(heir.placement, now.own))) {
             chosenBy = 0;
         }
         Transfer due = due(now, tick);
         target = due == null ? 0 : due.to;
         return due;
+    }
+
+    private static boolean hadAChoice(Placement predecessor, Placement own) {
+        return predecessor.availability() == Availability.READY && predecessor.leaderPriority() >= own.leaderPriority();
     }
 
     private void measure(Leadership now, long tick) {

@@ -11,8 +11,8 @@
 ///
 /// - *Each member announces one round trip, that to a majority.* The round trip to a member that is down stays at its last value, so a
 ///   restart elsewhere does not change the order.
-/// - *Distance moves the leadership at most once per election.* A leader that a transfer chose stays, unless its predecessor stopped. So
-///   an operator's choice holds, and a link that is slow because it carries the leader's load cannot pass the leadership around.
+/// - *Distance moves the leadership at most once per election.* A leader that a transfer chose stays, unless its predecessor had to
+///   give way. So an operator's choice holds, and a link that is slow under the leader's load cannot pass the leadership around.
 @NullMarked
 package dev.raftd.server.replica.placement;
 
