@@ -16,6 +16,7 @@ final class ActiveStreams {
         private final Runnable close;
         private volatile boolean superseded;
         private volatile boolean hasEnded;
+        private volatile long arrivedNanos;
 
         private PeerStream(Handshake handshake, Runnable close) {
             this.handshake = handshake;
@@ -33,6 +34,15 @@ final class ActiveStreams {
 
         void ended() {
             hasEnded = true;
+        }
+
+        void arrived(long nowNanos) {
+            arrivedNanos = nowNanos;
+        }
+
+        /// Whether the connection is open, and bytes have arrived on it since that time.
+        boolean hasFlowedSince(long nanos) {
+            return !superseded && !hasEnded && arrivedNanos - nanos >= 0;
         }
 
         private void supersede() {
@@ -75,6 +85,13 @@ final class ActiveStreams {
         return h.incarnation().startCount() == sender.startCount
                 ? h.sequence() > sender.sequence
                 : h.incarnation().startCount() > sender.startCount;
+    }
+
+    /// The newest connection of the process that has sent this handshake; null if there is none.
+    synchronized @Nullable PeerStream ofProcess(Handshake h) {
+        Sender sender = senders.get(h.from());
+        PeerStream newest = sender == null ? null : sender.newest;
+        return newest != null && newest.handshake.incarnation().equals(h.incarnation()) ? newest : null;
     }
 
     synchronized boolean isOpen(long peer) {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class FramedBody implements BodyReader {
     /// Receives the frames of one connection. It ignores those that arrive after its stream was superseded.
     interface FrameSink extends FrameReader.Consumer {
-        /// Called after the frames of a chunk. The reader may hold a part of the next frame.
-        default void arrived(FrameReader frames) {}
+        /// Called after the frames of a chunk of this size. The reader may hold a part of the next frame.
+        default void arrived(int bytes, FrameReader frames) {}
 
         /// The body has ended after a whole frame.
         void end() throws BadFrameException;
@@ -77,12 +77,13 @@ final class FramedBody implements BodyReader {
 
     private void feed(Accepted to, HttpContent content) {
         ByteBuf bytes = content.content();
-        if (bytes.isReadable()) {
+        int count = bytes.readableBytes();
+        if (count > 0) {
             server.senders().heard().accept(to.stream().peer());
         }
         try {
             to.frames().feed(bytes, to.sink());
-            to.sink().arrived(to.frames());
+            to.sink().arrived(count, to.frames());
             if (content instanceof LastHttpContent) {
                 if (to.frames().isMidFrame()) {
                     throw new BadFrameException(FrameFault.TRUNCATED, "the stream ends in the middle of a frame");

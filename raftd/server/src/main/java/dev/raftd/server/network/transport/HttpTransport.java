@@ -37,6 +37,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
     private final PeerServer server;
     private final SenderAddresses addresses;
     private final ActiveStreams streams = new ActiveStreams();
+    private final ActiveStreams expressStreams = new ActiveStreams();
     private final ActiveStreams snapshotStreams = new ActiveStreams();
     private final PartialSnapshots partials = new PartialSnapshots();
     private final PeerNotices notices = new PeerNotices();
@@ -65,7 +66,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
                 this::addGuest);
         server = new PeerServer(
                 new PeerServerContext(config, () -> peers, new LocalReplica(receiver, snapshots, view), metrics,
-                        new PeerStreams(streams, snapshotStreams, partials),
+                        new PeerStreams(streams, expressStreams, snapshotStreams, partials),
                         new SenderChecks(admission, notices, this::accepted, this::heard, peer -> links.get(peer))));
     }
 
@@ -128,6 +129,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
             }
         });
         streams.retain(peers::isMember);
+        expressStreams.retain(peers::isMember);
         snapshotStreams.retain(peers::isMember);
     }
 

@@ -54,6 +54,7 @@ final class PeerLink {
     /// A permit ends the pause between two attempts early.
     private final Semaphore wakeUps = new Semaphore(0);
     private volatile @Nullable StreamWriter writer;
+    private volatile @Nullable ExpressStream express;
     private volatile @Nullable PeerExchange exchange;
     /// When a message from the peer last arrived, by System.nanoTime.
     private volatile long heardNanos = System.nanoTime();
@@ -105,6 +106,11 @@ final class PeerLink {
     void send(Message m) {
         if (!hasSent) {
             hasSent = true;
+        }
+        ExpressStream overtaking = express;
+        // reads continue at full speed while a stream is behind, so their originals would fill its queue
+        if (overtaking != null && overtaking.copy(m) && queue.isBusy()) {
+            return;
         }
         if (!isClosed() && queue.offer(m)) {
             WakeUpBatch.atEnd(this::flush);
@@ -317,18 +323,24 @@ final class PeerLink {
             if (isClosed() || isPeerUnsupported()) {
                 return new DisconnectReason("closed", "closed");
             }
-            PeerExchange.Response response = current.openStream(PeerPaths.STREAM, context.handshake(),
-                    context.limits().admission().handshakeTimeoutMillis());
+            PeerExchange.Response response = context.openStream(current, PeerPaths.STREAM,
+                    context.handshake().add(PeerPaths.KNOWS_EXPRESS, 1));
             if (!response.isContinue()) {
                 return new DisconnectReason(PeerLinkContext.cause(response), context.refusal(response));
             }
             echoes.streamAccepted();
-            try (StreamWriter opened = new StreamWriter(current.socket(), queue, context, () -> heardNanos)) {
+            try (StreamWriter opened = new StreamWriter(current.socket(), queue, context, () -> heardNanos);
+                    ExpressStream beside = new ExpressStream(context, opened::aheadBytes, () -> heardNanos)) {
+                if (response.headers().contains(PeerPaths.KNOWS_EXPRESS)) {
+                    beside.start();
+                    express = beside;
+                }
                 markConnected();
                 writer = opened;
                 opened.run();
             } finally {
                 writer = null;
+                express = null;
             }
             throw new IOException("the connection was closed");
         } catch (IOException e) {

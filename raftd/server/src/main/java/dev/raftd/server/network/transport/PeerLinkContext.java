@@ -23,6 +23,11 @@ record PeerLinkContext(long peer, PeerUrl url, PeerDialer dialer, TransportLimit
         return new PeerExchange(dialer, url, limits.admission().connectTimeoutMillis());
     }
 
+    /// Sends a handshake, and waits for the response.
+    PeerExchange.Response openStream(PeerExchange exchange, String path, HttpHeaders handshake) throws IOException {
+        return exchange.openStream(path, handshake, limits.admission().handshakeTimeoutMillis());
+    }
+
     /// This member's id.
     long self() {
         return handshakes.apply(peer).from();

@@ -3,6 +3,10 @@ package dev.raftd.server.network.transport;
 /// The peer port's paths and headers.
 final class PeerPaths {
     static final String STREAM = "/raft/v1/stream";
+    /// Receives an [ExpressStream].
+    static final String EXPRESS = "/raft/v1/express";
+    /// In the request for a stream, and in the response that accepts it: this member knows [Receipts] and [#EXPRESS]. 0.6.0 does not.
+    static final String KNOWS_EXPRESS = "Raftd-Express";
     static final String SNAPSHOT = "/raft/v1/snapshot";
     static final String CLUSTER = "/raft/v1/cluster";
     /// The id of the responding member.

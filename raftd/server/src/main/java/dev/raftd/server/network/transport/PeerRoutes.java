@@ -83,6 +83,7 @@ final class PeerRoutes {
         hosts = new HostCheck(server.config().listenHost(), server.peers(), view);
         routes = List.of(
                 new Route(POST, PeerPaths.STREAM, Query.NONE, Requires.HANDSHAKE, streams::open),
+                new Route(POST, PeerPaths.EXPRESS, Query.NONE, Requires.HANDSHAKE, streams::openExpress),
                 new Route(POST, PeerPaths.SNAPSHOT, Query.NONE, Requires.HANDSHAKE, snapshots::open),
                 new Route(POST, PeerPaths.ECHO, Query.NONE, Requires.KNOWN_HOST, echoes::open),
                 new Route(POST, PeerPaths.NOTICE, Query.NONE, Requires.KNOWN_HOST, headOnly(notices::receive)),

@@ -35,7 +35,7 @@ final class PeerServer {
     record LocalReplica(MessageReceiver receiver, Snapshots files, ClusterView view) {}
 
     /// The active streams and transfers.
-    record PeerStreams(ActiveStreams messages, ActiveStreams snapshots, PartialSnapshots partials) {}
+    record PeerStreams(ActiveStreams messages, ActiveStreams express, ActiveStreams snapshots, PartialSnapshots partials) {}
 
     /// The objects that check senders and keep track of them.
     ///

@@ -78,7 +78,8 @@ final class PeerSocket implements Closeable {
         return count;
     }
 
-    private int readNow(ByteBuffer into) throws IOException {
+    /// Like [#read], but returns 0 instead of waiting.
+    int readNow(ByteBuffer into) throws IOException {
         return tls == null ? channel.read(into) : tls.read(into);
     }
 

@@ -1,5 +1,6 @@
 package dev.raftd.server.network.transport;
 
+import java.util.concurrent.atomic.AtomicLong;
 import dev.raftd.server.network.transport.SendQueue.QueuedMessage;
 import java.io.Closeable;
 import java.io.IOException;
@@ -21,6 +22,7 @@ final class StreamWriter implements Closeable {
     private static final int DIRECT_BYTES_MAX = 128 << 10;
     /// No more messages are added to a chunk once it reaches this size, so that the first messages of a long queue are not delayed.
     private static final int CHUNK_BYTES = 128 << 10;
+    private static final int INPUT_BYTES = 4 << 10;
     private static final int SIZE_DIGITS = 8;
     private static final short CRLF = '\r' << 8 | '\n';
     private static final int CHUNK_HEADER_BYTES = SIZE_DIGITS + Short.BYTES;
@@ -40,6 +42,11 @@ final class StreamWriter implements Closeable {
     private final PeerMetrics metrics;
     private final long peer;
     private final LongSupplier heardNanos;
+    private final Receipts.Reader receipts = new Receipts.Reader();
+    /// Confined to the thread in [#run].
+    private final ByteBuffer input = ByteBuffer.allocate(INPUT_BYTES);
+    /// The size of all frames that were taken from the queue.
+    private final AtomicLong framedBytes = new AtomicLong();
     /// Guards the fields below. Senders never wait for it.
     private final ReentrantLock lock = new ReentrantLock();
     private final FrameWriter frames = new FrameWriter();
@@ -47,6 +54,7 @@ final class StreamWriter implements Closeable {
     /// The part of the current chunk that is not written yet.
     private ByteBuffer chunk = ByteBuffer.allocate(0);
     private long lastProgressNanos = System.nanoTime();
+    private long lastConfirmedBytes;
     private long silentSinceNanos = lastProgressNanos;
     private long lastChunkNanos = lastProgressNanos;
     /// Whether an idle period has already reset the silence timer. Only one reset is allowed, so that infrequent messages still detect a
@@ -72,6 +80,11 @@ final class StreamWriter implements Closeable {
         }
     }
 
+    /// How much a new message would wait behind: what is queued, or sent without a receipt.
+    long aheadBytes() {
+        return queue.bytes() + framedBytes.get() - receipts.confirmedBytes();
+    }
+
     /// Returns whether all messages were written.
     private boolean tryWrite() {
         if (!lock.tryLock()) {
@@ -90,14 +103,23 @@ final class StreamWriter implements Closeable {
         }
     }
 
-    /// Writes the messages that senders did not write themselves. Ends when the socket is closed or the peer sends anything, which it
-    /// does only to end the connection. If we did not watch for incoming data, we would not notice that the connection had ended until a
-    /// write failed, and messages would already be lost.
+    /// Writes the messages that senders did not write themselves. Ends when the socket is closed or the peer sends anything but
+    /// [Receipts], which it does only to end the connection. If we did not watch for incoming data, we would not notice that the connection
+    /// had ended until a write failed, and messages would already be lost.
     void run() throws IOException {
         boolean ended = false;
         while (!ended) {
-            ended = socket.awaitInput(!awaitLockAndWrite(), limits.writeTimeoutMillis());
+            ended = socket.awaitInput(!awaitLockAndWrite(), limits.writeTimeoutMillis()) && !readReceipts();
         }
+    }
+
+    /// Returns false if the peer has sent anything else, or has closed the connection.
+    private boolean readReceipts() throws IOException {
+        int count = socket.readNow(input.clear());
+        while (count > 0 && receipts.read(input.flip())) {
+            count = socket.readNow(input.clear());
+        }
+        return count == 0;
     }
 
     private boolean awaitLockAndWrite() throws IOException {
@@ -122,7 +144,10 @@ final class StreamWriter implements Closeable {
             chunk = nextChunk();
             lastProgressNanos = nowNanos;
         }
-        if (socket.writeNow(chunk) > 0) {
+        // a proxy with full buffers may accept nothing for a long time, although the peer is receiving
+        long confirmedBytes = receipts.confirmedBytes();
+        if (socket.writeNow(chunk) > 0 || confirmedBytes > lastConfirmedBytes) {
+            lastConfirmedBytes = confirmedBytes;
             lastProgressNanos = nowNanos;
         } else if (nowNanos - lastProgressNanos >= TimeUnit.MILLISECONDS.toNanos(limits.writeTimeoutMillis())) {
             throw new InterruptedIOException("the peer accepted no data for " + limits.writeTimeoutMillis() + " ms");
@@ -147,6 +172,7 @@ final class StreamWriter implements Closeable {
         }
         int size = out.position() - CHUNK_HEADER_BYTES;
         metrics.sent(peer, count, size);
+        framedBytes.addAndGet(size);
         for (int i = 0; i < SIZE_DIGITS; i++) {
             out.put(SIZE_DIGITS - 1 - i, (byte) Character.forDigit(size >>> 4 * i & 0xf, 16));
         }

@@ -29,9 +29,9 @@ public record TransportConfig(long id, String clusterId, String listenHost, Tran
     /// @param frameBytesMax maximum size of a message; must be sufficient for the core's largest append
     public record TransportLimits(int frameBytesMax, QueueLimits queue, AdmissionLimits admission, LinkLimits link,
             SnapshotLimits snapshots) {
-        public static final TransportLimits DEFAULT = new TransportLimits(FrameReader.PAYLOAD_BYTES_MAX, new QueueLimits(4_096, 64L << 20),
-                new AdmissionLimits(1_000, 5_000, 16, 256),
-                new LinkLimits(5_000, 3_000, 50, 1_000), new SnapshotLimits(8L << 30, 120 << 10, Long.MAX_VALUE, 60_000, 600_000));
+        private static final int SNAPSHOT_DISK_MILLIS = 55_000;
+
+        public static final TransportLimits DEFAULT = of(PeerTimeouts.DEFAULT);
 
         public TransportLimits {
             requirePositive(frameBytesMax);
@@ -41,6 +41,16 @@ public record TransportConfig(long id, String clusterId, String listenHost, Tran
             if (snapshots.chunkBytes > frameBytesMax) {
                 throw new IllegalArgumentException("a snapshot chunk must not exceed frameBytesMax");
             }
+        }
+
+        /// The default limits with these timeouts.
+        public static TransportLimits of(PeerTimeouts timeouts) {
+            // the receiver of a snapshot syncs and verifies gigabytes before it responds
+            int snapshotMillis = SNAPSHOT_DISK_MILLIS + timeouts.writeMillis();
+            return new TransportLimits(FrameReader.PAYLOAD_BYTES_MAX, new QueueLimits(4_096, 64L << 20),
+                    new AdmissionLimits(timeouts.connectMillis(), timeouts.handshakeMillis(), 16, 256),
+                    new LinkLimits(timeouts.writeMillis(), timeouts.silenceMillis(), 50, 1_000),
+                    new SnapshotLimits(8L << 30, 120 << 10, Long.MAX_VALUE, snapshotMillis, 600_000));
         }
 
         /// @param bytesPerSecond 0 for no limit
@@ -88,6 +98,12 @@ public record TransportConfig(long id, String clusterId, String listenHost, Tran
             if (backoffMillisMax < backoffMillisMin) {
                 throw new IllegalArgumentException("backoffMillisMax must not be less than backoffMillisMin");
             }
+        }
+
+        /// How long a stream may carry nothing before its express stream is ignored. A follower then waits for another election timeout,
+        /// so its leader is replaced before the silence ends the connection and a new one starts this time again.
+        int stallMillis() {
+            return silenceMillis / 3;
         }
     }
 
