@@ -1,5 +1,6 @@
 package dev.raftd.server.start;
 
+import dev.raftd.server.network.transport.PeerTimeouts;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.server.access.gate.RequestLimits;
@@ -93,7 +94,7 @@ record ComponentConfigs(MemberConfig config, MemoryPlan plan, long clusterId) {
         return new HttpConfig(config.id(), config.listeners().clients().getFirst().host(), hosts, config.listeners().origins(),
                 config.limits().streamsMax(),
                 new HttpConfig.HttpLimits(connections(), d.sizes().withBodyBytes(config.limits().requests().requestBytesMax()),
-                        d.times().withSlowRequest(config.process().slowRequest()),
+                        d.times().withSlowRequest(config.process().slowRequest()).withJourneyMillis(peerTimeouts().roundTripMillis()),
                         d.counts()));
     }
 
@@ -113,9 +114,13 @@ record ComponentConfigs(MemberConfig config, MemoryPlan plan, long clusterId) {
         return allowed;
     }
 
+    private PeerTimeouts peerTimeouts() {
+        return PeerTimeouts.of(config.timing().election());
+    }
+
     TransportConfig transport() {
         return new TransportConfig(config.id(), Identity.hex(clusterId), config.listeners().peers().getFirst().host(),
-                TransportConfig.TransportLimits.DEFAULT.withSnapshotRate(config.storage().tuning().snapshotBytesPerSecond())
+                TransportConfig.TransportLimits.of(peerTimeouts()).withSnapshotRate(config.storage().tuning().snapshotBytesPerSecond())
                         .withRoomFor(storeLimits().quotaBytes()));
     }
 }

@@ -153,6 +153,10 @@ public record HttpConfig(long id, String listenHost, Set<String> hosts, Set<Stri
             this(client, proxyMillis, journeyMillis, drainMillis, 0);
         }
 
+        public Times withJourneyMillis(int millis) {
+            return new Times(client, proxyMillis, millis, drainMillis, slowMicros);
+        }
+
         public Times withSlowRequest(Duration slow) {
             return new Times(client, proxyMillis, journeyMillis, drainMillis,
                     (int) Math.min(slow.toNanos() / 1_000, Integer.MAX_VALUE));

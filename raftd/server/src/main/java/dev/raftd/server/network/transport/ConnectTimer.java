@@ -25,7 +25,7 @@ final class ConnectTimer {
     private final DoubleConsumer recordSeconds;
     private final long[] samplesMillis = new long[SAMPLES];
     private int count;
-    private final LossProbe loss = new LossProbe(this::measure, Thread::startVirtualThread, System.nanoTime());
+    private final LossProbe loss = new LossProbe(() -> beyondRoundTrip(measure()), Thread::startVirtualThread, System.nanoTime());
     private volatile boolean running;
 
     /// @param recordSeconds receives each duration, for the metrics
@@ -91,6 +91,12 @@ final class ConnectTimer {
         }
         recordSeconds.accept((System.nanoTime() - startNanos) / NANOS_PER_SECOND);
         return Math.min(PeerLink.millisSince(startNanos), Evidence.Link.CONNECT_MILLIS_MAX);
+    }
+
+    /// Without the shortest recent round trip, so that a long distance does not look like a retransmission. A timeout stays as it is.
+    synchronized long beyondRoundTrip(long millis) {
+        long shortest = Arrays.stream(samplesMillis, 0, Math.min(count, SAMPLES)).min().orElse(0);
+        return millis >= Evidence.Link.CONNECT_MILLIS_MAX ? millis : Math.max(0, millis - shortest);
     }
 
     synchronized void add(long millis) {

@@ -10,14 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Requests the hashes of other members' stores from their peer ports.
 public final class HashClient implements PeerHashes {
-    private static final int TIMEOUT_MILLIS = 1_000;
     private static final Pattern TARGET = Pattern.compile(PeerPaths.HASHES + "\\?to=(\\d{1,18})&step=(\\d{1,14})&count=(\\d{1,3})");
 
     private final PeerDialer dialer;
     private final int timeoutMillis;
 
     public HashClient(PeerDialer dialer) {
-        this(dialer, TIMEOUT_MILLIS);
+        this(dialer, dialer.timeouts().responseMillis());
     }
 
     HashClient(PeerDialer dialer, int timeoutMillis) {

@@ -21,9 +21,6 @@ public final class OccupantProbe {
     static final String HEADER = "Raftd-Process";
     private static final Pattern PROCESS = Pattern.compile("([0-9a-f]{1,16}) (AT_STORED_URL|UNCHECKED|MOVED|CONFIRMED|WITHDRAWN)");
     private static final ObjectReader MEMBERS = ApiJson.lenient().readerFor(MembersResponse.class);
-    /// Three probes must fit into the time for a handshake.
-    private static final Duration TIMEOUT = Duration.ofMillis(1_500);
-    private static final int CONNECT_MILLIS = 500;
 
     private OccupantProbe() {}
 
@@ -38,7 +35,8 @@ public final class OccupantProbe {
             return Occupant.none(Presence.NO_MEMBER);
         }
         try {
-            Occupant found = FanOut.ask(List.of(url), TIMEOUT, _ -> request(dialer, url)).getFirst().value();
+            Duration timeout = Duration.ofMillis(dialer.timeouts().callMillis());
+            Occupant found = FanOut.ask(List.of(url), timeout, _ -> request(dialer, url)).getFirst().value();
             return found == null ? Occupant.none(Presence.SILENT) : found;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -48,10 +46,10 @@ public final class OccupantProbe {
 
     private static Occupant request(PeerDialer dialer, PeerUrl url) {
         boolean isConnected = false;
-        try (PeerExchange exchange = new PeerExchange(dialer, url, CONNECT_MILLIS)) {
+        try (PeerExchange exchange = new PeerExchange(dialer, url, dialer.timeouts().connectMillis())) {
             isConnected = true;
-            exchange.send("GET", PeerPaths.CLUSTER, EmptyHttpHeaders.INSTANCE, TIMEOUT.toMillis());
-            return parse(exchange.response(TIMEOUT.toMillis()));
+            exchange.send("GET", PeerPaths.CLUSTER, EmptyHttpHeaders.INSTANCE, dialer.timeouts().responseMillis());
+            return parse(exchange.response(dialer.timeouts().responseMillis()));
         } catch (InterruptedIOException e) {
             return Occupant.none(Presence.SILENT);
         } catch (IOException e) {

@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.net.UnixDomainSocketAddress;
@@ -19,18 +20,29 @@ import java.util.stream.Stream;
 
 /// Opens every connection to another member: streams, snapshots, forwarded calls, notices, hashes and probes. Thread-safe.
 public class PeerDialer {
-    /// The first handshake of a process takes far longer than a connect.
-    private static final int HANDSHAKE_MILLIS = 5_000;
+    /// Java reports the kernel's own timeout like a refusal. With one retry, that timeout is 3 s; a refusal takes one round trip.
+    private static final long REFUSAL_MILLIS_MAX = 2_900;
 
     private final PortTls tls;
+    private final PeerTimeouts timeouts;
 
     /// A dialer without a certificate.
     public PeerDialer() {
         this(PortTls.withoutOptions());
     }
 
+    /// A dialer for the default election timeout.
     public PeerDialer(PortTls tls) {
+        this(tls, PeerTimeouts.DEFAULT);
+    }
+
+    public PeerDialer(PortTls tls, PeerTimeouts timeouts) {
         this.tls = tls;
+        this.timeouts = timeouts;
+    }
+
+    public PeerTimeouts timeouts() {
+        return timeouts;
     }
 
     /// Connects to a peer port. Tries the addresses of its name in turn, each within the timeout.
@@ -43,7 +55,7 @@ public class PeerDialer {
         TlsSession session = url.isSecure() ? tls.dial(url.toString(), url.serverName()) : null;
         PeerSocket socket = new PeerSocket(connectToAny(resolve(url), timeoutMillis), session);
         try {
-            socket.handshake(HANDSHAKE_MILLIS);
+            socket.handshake(timeouts.handshakeMillis());
             return socket;
         } catch (IOException | RuntimeException e) {
             socket.close();
@@ -91,12 +103,24 @@ public class PeerDialer {
             } else {
                 channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
                 channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
-                channel.socket().connect(address, timeoutMillis);
+                connectRemotely(channel, address, timeoutMillis);
                 channel.configureBlocking(false);
             }
             return channel;
         } catch (IOException | RuntimeException e) {
             channel.close();
+            throw e;
+        }
+    }
+
+    private static void connectRemotely(SocketChannel channel, SocketAddress address, int timeoutMillis) throws IOException {
+        long startNanos = System.nanoTime();
+        try {
+            channel.socket().connect(address, timeoutMillis);
+        } catch (ConnectException e) {
+            if (PeerLink.millisSince(startNanos) > REFUSAL_MILLIS_MAX) {
+                throw (SocketTimeoutException) new SocketTimeoutException(e.getMessage()).initCause(e);
+            }
             throw e;
         }
     }

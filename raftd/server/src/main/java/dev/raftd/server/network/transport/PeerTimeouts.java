@@ -37,6 +37,16 @@ public record PeerTimeouts(int roundTripMillis) {
         return 5 * roundTripMillis;
     }
 
+    /// For a response whose absence decides how a member starts. A peer that has accepted the connection is running, however slow it is.
+    public int patientMillis() {
+        return 15 * roundTripMillis;
+    }
+
+    /// How long a stopping process waits for its notices to leave. That is three round trips if the election timeout is ten, as advised.
+    public Duration notice() {
+        return Duration.ofMillis(callMillis() / 10);
+    }
+
     /// How long a peer may send nothing while this member is sending.
     int silenceMillis() {
         return 3 * roundTripMillis;

@@ -6,9 +6,6 @@ import java.net.SocketAddress;
 
 /// Finds out whether a peer's port is closed.
 final class PortProbe {
-    /// Far below the kernel's own timeout, which Java reports with the same exception as a refusal.
-    private static final int CONNECT_MILLIS = 1_000;
-
     private PortProbe() {}
 
     /// Whether every address of the URL refuses a connection. A timeout or any other error proves nothing. Blocks.
@@ -27,7 +24,7 @@ final class PortProbe {
 
     private static boolean isRefused(PeerDialer dialer, SocketAddress address) throws IOException {
         try {
-            dialer.knock(address, CONNECT_MILLIS);
+            dialer.knock(address, dialer.timeouts().connectMillis());
             return false;
         } catch (ConnectException refused) {
             return true;

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// @param code    the reason code, in lower case
 /// @param message one sentence and the next step
 public record ProcessNotice(@Nullable Integer status, String code, String message) {
-    private static final int CONNECT_MILLIS = 200;
     private static final int MESSAGE_LENGTH_MAX = 1_000;
     static final String FROM = "Raftd-From";
     private static final String STATUS = "Raftd-Notice-Status";
@@ -55,10 +54,10 @@ public record ProcessNotice(@Nullable Integer status, String code, String messag
         HttpHeaders headers = new DefaultHttpHeaders().add(FROM, Long.toUnsignedString(from))
                 .add(STATUS, status == null ? RUNNING : status.toString()).add(CODE, code)
                 .add(MESSAGE, URLEncoder.encode(text, StandardCharsets.UTF_8)).add("Content-Length", "0");
-        try (PeerExchange exchange = new PeerExchange(dialer, url, CONNECT_MILLIS)) {
-            exchange.send("POST", PeerPaths.NOTICE, headers, CONNECT_MILLIS);
+        try (PeerExchange exchange = new PeerExchange(dialer, url, dialer.timeouts().connectMillis())) {
+            exchange.send("POST", PeerPaths.NOTICE, headers, dialer.timeouts().responseMillis());
             // with TLS, the peer is still writing the end of the handshake, and would give up the connection if it were closed
-            return url.isSecure() ? exchange.response(CONNECT_MILLIS) : null;
+            return url.isSecure() ? exchange.response(dialer.timeouts().responseMillis()) : null;
         }
     }
 

@@ -16,17 +16,17 @@ public final class RelayDialer extends PeerDialer {
     private final InetAddress relay;
     private final Map<Integer, Integer> relayPorts;
 
-    private RelayDialer(PortTls tls, List<String> setting) {
-        super(tls);
+    private RelayDialer(PortTls tls, PeerTimeouts timeouts, List<String> setting) {
+        super(tls, timeouts);
         relay = InetAddress.ofLiteral(setting.getFirst());
         relayPorts = setting.stream().skip(1).map(ports -> List.of(ports.split(":")))
                 .collect(Collectors.toMap(ports -> Integer.valueOf(ports.getFirst()), ports -> Integer.valueOf(ports.getLast())));
     }
 
     /// An ordinary dialer, unless the process was started with [DevProtocol#PROPERTY].
-    public static PeerDialer ifEnabled(PortTls tls) {
+    public static PeerDialer ifEnabled(PortTls tls, PeerTimeouts timeouts) {
         String setting = System.getProperty(DevProtocol.PROPERTY);
-        return setting == null ? new PeerDialer(tls) : new RelayDialer(tls, List.of(setting.split(",")));
+        return setting == null ? new PeerDialer(tls, timeouts) : new RelayDialer(tls, timeouts, List.of(setting.split(",")));
     }
 
     @Override

@@ -21,9 +21,6 @@ import org.slf4j.LoggerFactory;
 record SenderAddresses(TransportConfig config, PeerDialer dialer, PeerDirectory directory,
         Runnable changed, ClusterView view, KnownPeers known) implements AddressKeeper.Network {
     private static final Logger LOG = LoggerFactory.getLogger(SenderAddresses.class);
-    private static final int REQUEST_MILLIS = 2_000;
-    /// A handshake waits for this answer.
-    private static final int KNOWLEDGE_MILLIS = 1_000;
 
     @Override
     public Occupant occupant(String url) {
@@ -32,23 +29,25 @@ record SenderAddresses(TransportConfig config, PeerDialer dialer, PeerDirectory 
 
     @Override
     public long acknowledgedIndex(String url) {
-        PeerState state = state(url, config.id(), REQUEST_MILLIS);
+        PeerState state = state(url, config.id(), dialer.timeouts().responseMillis());
         return state == null ? -1 : state.acknowledgedIndex();
     }
 
     @Override
     public @Nullable PeerState knowledge(long peer, long about) {
+        // shorter than for other calls, because a handshake waits for this answer
+        int timeoutMillis = dialer.timeouts().roundTripMillis();
         if (peer == config.id()) {
             CompletableFuture<Long> reply = new CompletableFuture<>();
             view.acknowledgedIndex(about, reply::complete);
-            long index = reply.completeOnTimeout(0L, KNOWLEDGE_MILLIS, TimeUnit.MILLISECONDS).join();
+            long index = reply.completeOnTimeout(0L, timeoutMillis, TimeUnit.MILLISECONDS).join();
             return new PeerState(PeerState.Phase.RUNNING, clusterId(), List.of(), known.of(about), index);
         }
         String url;
         synchronized (directory) {
             url = directory.urlOf(peer);
         }
-        return state(url, about, KNOWLEDGE_MILLIS);
+        return state(url, about, timeoutMillis);
     }
 
     private @Nullable PeerState state(String url, long about, int timeoutMillis) {

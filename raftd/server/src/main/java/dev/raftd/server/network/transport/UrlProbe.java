@@ -13,14 +13,12 @@ import java.net.UnknownHostException;
 /// Finds out what responds at a URL by requesting the list of members, as a joining member does.
 public final class UrlProbe implements PeerProbe {
     private static final ObjectReader MEMBERS = ApiJson.lenient().readerFor(MembersResponse.class);
-    private static final int CONNECT_MILLIS_MAX = 500;
-    private static final int RESPONSE_TIMEOUT_MILLIS = 1_000;
 
     private final PeerDialer dialer;
     private final int responseTimeoutMillis;
 
     public UrlProbe(PeerDialer dialer) {
-        this(dialer, RESPONSE_TIMEOUT_MILLIS);
+        this(dialer, dialer.timeouts().responseMillis());
     }
 
     UrlProbe(PeerDialer dialer, int responseTimeoutMillis) {
@@ -46,7 +44,7 @@ public final class UrlProbe implements PeerProbe {
 
     private boolean isListening(SocketAddress address) {
         try {
-            dialer.knock(address, CONNECT_MILLIS_MAX);
+            dialer.knock(address, dialer.timeouts().connectMillis());
             return true;
         } catch (IOException e) {
             return false;

@@ -26,9 +26,8 @@ import org.slf4j.LoggerFactory;
 /// Ends the process. Writes the reason to standard error and to the data directory, and sends it to the other members for `raftctl why`.
 public final class ProcessExit implements FatalHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessExit.class);
-    private static final Duration NOTICE_TIMEOUT = Duration.ofMillis(300);
-    /// A process that has just started must first load the classes for the notice, and for TLS.
-    private static final Duration START_NOTICE_TIMEOUT = Duration.ofSeconds(3);
+    /// Does not follow from the election timeout, because a member that cannot continue safely must not wait for distant peers.
+    private static final Duration HALT_NOTICE_TIMEOUT = Duration.ofMillis(300);
     /// Limits the time for reporting the reason, because a stalled disk must not keep the process alive.
     private static final Duration HALT_TIMEOUT = Duration.ofMillis(500);
     /// Applies instead if the next start depends on what this process stores.
@@ -121,7 +120,7 @@ public final class ProcessExit implements FatalHandler {
                 // disconnect first, so that this member sends no more Raft messages
                 disconnect.run();
                 beforeReport.accept(cause);
-                report(reason, NOTICE_TIMEOUT);
+                report(reason, HALT_NOTICE_TIMEOUT);
             });
             reporter.join(reason.equals(ExitReason.of(cause)) && !isRollback(cause) ? HALT_TIMEOUT : STORE_TIMEOUT);
         } catch (InterruptedException e) {
@@ -136,7 +135,7 @@ public final class ProcessExit implements FatalHandler {
     /// Reports that the process was stopped normally.
     public void reportStopped(Collection<String> urls) {
         peerUrls = () -> urls;
-        report(new ExitReason("stopped", "it received a signal to stop", ExitStatus.OK), NOTICE_TIMEOUT);
+        report(new ExitReason("stopped", "it received a signal to stop", ExitStatus.OK), dialer.timeouts().notice());
     }
 
     /// Reports that a signal ended the start. Before the data directory is open, another process may be running this member.
@@ -150,7 +149,8 @@ public final class ProcessExit implements FatalHandler {
     public void reportStartFailure(Throwable cause) {
         ExitReason reason = ExitReason.of(cause);
         if (!isAlreadyRunning(reason)) {
-            report(reason, START_NOTICE_TIMEOUT);
+            // a process that has just started must first load the classes for the notice, and for TLS
+            report(reason, Duration.ofMillis(dialer.timeouts().callMillis()));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.raftd.server.start.startup;
 
+import dev.raftd.server.network.transport.PeerTimeouts;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.server.base.disk.Disk;
@@ -54,13 +55,6 @@ import org.jspecify.annotations.Nullable;
 /// [#waitAfterRemoval].
 public final class RealHost implements StartHost {
     private static final Duration PAUSE = Duration.ofMillis(300);
-    private static final int CONNECT_MILLIS = 500;
-    /// A member that accepts the connection is running, and must not count as absent because it or this process is slow.
-    private static final int RESPONSE_MILLIS = 15_000;
-    private static final int JOIN_TIMEOUT_MILLIS = 3_000;
-    /// Also covers slow name servers.
-    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration ID_TIMEOUT = Duration.ofSeconds(3);
 
     public final MemberConfig config;
     public final MemberTls tls;
@@ -87,7 +81,7 @@ public final class RealHost implements StartHost {
         this.options = options;
         dir = config.storage().dataDir();
         tls = config.security().openTls();
-        dialer = RelayDialer.ifEnabled(tls.peer());
+        dialer = RelayDialer.ifEnabled(tls.peer(), PeerTimeouts.of(config.timing().election()));
         addresses = new ListenAddresses(config, tls);
         survey = new RepairSurvey(dialer);
         waiting = new WaitingMember(addresses, dialer);
@@ -178,12 +172,15 @@ public final class RealHost implements StartHost {
     @Override
     public List<PeerAnswer<String, MembersResponse>> members(StartPlan.AskMembers question) throws InterruptedException {
         if (!question.isFirstEnough()) {
-            return FanOut.ask(question.urls(), LOOKUP_TIMEOUT, url -> ClusterClient.members(dialer, url, CONNECT_MILLIS, RESPONSE_MILLIS));
+            // twice that time also covers slow name servers
+            int patientMillis = dialer.timeouts().patientMillis();
+            return FanOut.ask(question.urls(), Duration.ofMillis(2L * patientMillis),
+                    url -> ClusterClient.members(dialer, url, dialer.timeouts().connectMillis(), patientMillis));
         }
         List<PeerAnswer<String, MembersResponse>> failures = new ArrayList<>();
         for (String url : question.urls()) {
             try {
-                return List.of(new PeerAnswer<>(url, ClusterClient.members(dialer, url, JOIN_TIMEOUT_MILLIS), null));
+                return List.of(new PeerAnswer<>(url, ClusterClient.members(dialer, url, dialer.timeouts().callMillis()), null));
             } catch (IOException e) {
                 failures.add(new PeerAnswer<>(url, null, e));
             }
@@ -233,7 +230,7 @@ public final class RealHost implements StartHost {
     @Override
     public RepairAnswer askLeader(StartPlan.Replace ask) {
         try {
-            return RepairClient.ask(dialer, ask.leaderUrl(), ask.request(), RepairSurvey.REQUEST_MILLIS);
+            return RepairClient.ask(dialer, ask.leaderUrl(), ask.request(), dialer.timeouts().responseMillis());
         } catch (IOException e) {
             return RepairAnswer.waiting("the leader at " + ask.leaderUrl() + " does not answer: " + e.getMessage());
         }
@@ -299,9 +296,11 @@ public final class RealHost implements StartHost {
     /// The others ignore the notice of an unknown id. A member that was added or repaired has another id than its settings give.
     private long knownId(ClusterConfig cluster) {
         String ownUrl = Objects.requireNonNullElse(cluster.ownUrl(), settings().listenUrl());
+        PeerTimeouts timeouts = dialer.timeouts();
         try {
             List<Member> members = FanOut
-                    .ask(noticeUrls(cluster), ID_TIMEOUT, url -> ClusterClient.members(dialer, url, CONNECT_MILLIS, JOIN_TIMEOUT_MILLIS))
+                    .ask(noticeUrls(cluster), Duration.ofMillis(timeouts.callMillis()),
+                            url -> ClusterClient.members(dialer, url, timeouts.connectMillis(), timeouts.callMillis()))
                     .stream().flatMap(answer -> Stream.ofNullable(answer.value())).flatMap(list -> list.members().stream()).toList();
             return Stream.concat(members.stream().filter(member -> member.id() == cluster.id()),
                     members.stream().filter(member -> member.peerUrl().equals(ownUrl))).mapToLong(Member::id).findFirst()

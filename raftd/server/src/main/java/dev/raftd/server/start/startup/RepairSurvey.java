@@ -14,10 +14,6 @@ import java.util.stream.Collectors;
 
 /// Asks other members for their state, in parallel. Thread-safe.
 final class RepairSurvey {
-    static final int REQUEST_MILLIS = 2_000;
-    /// Also limits the wait for name servers and TLS handshakes.
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
     private final PeerDialer dialer;
     private final Map<String, String> failures = new ConcurrentHashMap<>();
 
@@ -30,7 +26,9 @@ final class RepairSurvey {
     /// @param id the member that the others should look up
     Map<String, PeerState> ask(List<String> urls, long id) throws InterruptedException {
         Map<String, PeerState> answers = new HashMap<>();
-        for (var answer : FanOut.ask(urls, TIMEOUT, url -> RepairClient.state(dialer, url, id, REQUEST_MILLIS))) {
+        // also limits the wait for name servers
+        Duration timeout = Duration.ofMillis(dialer.timeouts().handshakeMillis());
+        for (var answer : FanOut.ask(urls, timeout, url -> RepairClient.state(dialer, url, id, dialer.timeouts().responseMillis()))) {
             if (answer.value() != null) {
                 answers.put(answer.member(), answer.value());
                 failures.remove(answer.member());

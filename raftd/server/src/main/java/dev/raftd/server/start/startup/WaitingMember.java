@@ -138,7 +138,7 @@ final class WaitingMember {
         try (WaitingPorts peerPorts = new WaitingPorts(new PeerState(PeerState.Phase.EMPTY, 0, List.of(), null, 0),
                 Problem.of(503, CauseCode.REPAIR_WAITING.toString(), "the member is starting", null, "retry"))) {
             addresses.bindPeers(peerPorts.port(ListenerRole.PEERS));
-            return peerPorts.awaitCaller(millis, EntryRules.LISTENING_MILLIS);
+            return peerPorts.awaitCaller(millis, Math.max(millis, dialer.timeouts().responseMillis()));
         }
     }
 

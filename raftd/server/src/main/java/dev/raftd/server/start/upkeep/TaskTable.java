@@ -57,7 +57,6 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
     private static final Logger LOG = LoggerFactory.getLogger(TaskTable.class);
     private static final long SECOND = 1_000;
     private static final long READY_CHECK_MILLIS = 20;
-    private static final Duration NOTICE_TIMEOUT = Duration.ofMillis(300);
     /// A target that does not answer must not keep the member from stopping.
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
     /// The thread for tasks that never block.
@@ -190,7 +189,7 @@ public record TaskTable(MemberConfig config, Tasks tasks, Subjects member, Ports
 
     /// A member that is short of memory or CPU may be too slow to answer `raftctl why` itself.
     private void notifyPeers(String code, String text) {
-        new ProcessNotice(null, code, text).send(ports.dialer, config.id(), ports.peers.peerUrls(), NOTICE_TIMEOUT);
+        new ProcessNotice(null, code, text).send(ports.dialer, config.id(), ports.peers.peerUrls(), ports.dialer.timeouts().notice());
     }
 
     private void warnAboutTheMachine() {
