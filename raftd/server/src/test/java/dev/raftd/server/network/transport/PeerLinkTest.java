@@ -54,6 +54,10 @@ class PeerLinkTest {
         return link;
     }
 
+    private static long streams(TestPeer receiver) {
+        return receiver.signs.stream().filter("opened 1"::equals).count();
+    }
+
     private static void awaitDelivery(PeerLink link, TestPeer peer) throws InterruptedException {
         do {
             link.send(emptyAppend(1, 2, 7));
@@ -83,15 +87,15 @@ class PeerLinkTest {
             b.transport.members(Map.of(1L, a.url()));
             PeerLink link = link(a, b.url(), this::handshake);
             long startNanos = System.nanoTime();
-            while (handshakes.get() == 0 || System.nanoTime() - startNanos < TimeUnit.MILLISECONDS.toNanos(2 * SILENCE_MILLIS)) {
+            while (streams(b) == 0 || System.nanoTime() - startNanos < TimeUnit.MILLISECONDS.toNanos(2 * SILENCE_MILLIS)) {
                 // a time in the future, so that a delay of this thread does not count as silence of the peer
                 link.heard(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
                 link.send(emptyAppend(1, 2, 7));
                 b.received.poll(10, TimeUnit.MILLISECONDS);
             }
-            assertThat(handshakes).as("no reconnection while messages arrive").hasValue(1);
+            assertThat(streams(b)).as("no reconnection while messages arrive").isEqualTo(1);
             link.heard(System.nanoTime());
-            while (handshakes.get() == 1) {
+            while (streams(b) == 1) {
                 awaitDelivery(link, b);
             }
             assertThat(a.unreachable).containsOnly(2L);
@@ -116,13 +120,13 @@ class PeerLinkTest {
             link.heard(System.nanoTime());
             deliver(link, b, 10);
             assertThat(b.received.poll(2 * SILENCE_MILLIS, TimeUnit.MILLISECONDS)).isNull();
-            long before = handshakes.get();
+            long before = streams(b);
             deliver(link, b, 11);
             link.heard(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
             awaitDelivery(link, b);
-            assertThat(handshakes).hasValue(before);
+            assertThat(streams(b)).isEqualTo(before);
             link.heard(System.nanoTime());
-            while (handshakes.get() == before) {
+            while (streams(b) == before) {
                 // messages that are always further apart than the limit must still detect a silent peer
                 link.send(emptyAppend(1, 2, 12));
                 b.received.poll(SILENCE_MILLIS, TimeUnit.MILLISECONDS);
