@@ -29,6 +29,8 @@ public record TransportConfig(long id, String clusterId, String listenHost, Tran
     /// @param frameBytesMax maximum size of a message; must be sufficient for the core's largest append
     public record TransportLimits(int frameBytesMax, QueueLimits queue, AdmissionLimits admission, LinkLimits link,
             SnapshotLimits snapshots) {
+        /// Each peer's [LossProbe] opens ten connections per second, and a proxy keeps each of them pending for half a round trip.
+        private static final int PENDING_HANDSHAKES_MAX = 128;
         private static final int SNAPSHOT_DISK_MILLIS = 55_000;
 
         public static final TransportLimits DEFAULT = of(PeerTimeouts.DEFAULT);
@@ -48,7 +50,7 @@ public record TransportConfig(long id, String clusterId, String listenHost, Tran
             // the receiver of a snapshot syncs and verifies gigabytes before it responds
             int snapshotMillis = SNAPSHOT_DISK_MILLIS + timeouts.writeMillis();
             return new TransportLimits(FrameReader.PAYLOAD_BYTES_MAX, new QueueLimits(4_096, 64L << 20),
-                    new AdmissionLimits(timeouts.connectMillis(), timeouts.handshakeMillis(), 16, 256),
+                    new AdmissionLimits(timeouts.connectMillis(), timeouts.handshakeMillis(), PENDING_HANDSHAKES_MAX, 256),
                     new LinkLimits(timeouts.writeMillis(), timeouts.silenceMillis(), 50, 1_000),
                     new SnapshotLimits(8L << 30, 120 << 10, Long.MAX_VALUE, snapshotMillis, 600_000));
         }

@@ -326,6 +326,24 @@ class PeerPortTest {
         }
     }
 
+    /// Behind a proxy, all connections have one address, and six distant peers keep about 40 of their probes open.
+    @Test
+    void theProbesOfDistantPeersDoNotEvictAHandshake() throws Exception {
+        List<RawPeer> probes = new ArrayList<>();
+        try (RawPeer slow = new RawPeer(peer.port)) {
+            for (int i = 0; i < 40; i++) {
+                probes.add(new RawPeer(peer.port));
+            }
+            // its response shows that the port has seen the earlier connections
+            assertThat(probes.getLast().open("/", Map.of()).head()).startsWith("HTTP/1.1 404");
+            assertThat(slow.open(PeerPaths.STREAM, RawPeer.handshake(1, 2, 77, 1)).head()).startsWith("HTTP/1.1 100 Continue");
+        } finally {
+            for (RawPeer probe : probes) {
+                probe.close();
+            }
+        }
+    }
+
     @Test
     void anUnfinishedHandshakeTimesOut() throws Exception {
         try (TestPeer limited = new TestPeer(2, 0, admitting(2, 256, 50));
