@@ -517,6 +517,7 @@ class MembershipTest {
                 new Case(new PeerProbe.ProbeResult.ClusterMember("00000000000000ff", 4),
                         " belongs to a member of another cluster (00000000000000ff)"),
                 new Case(new PeerProbe.ProbeResult.ClusterMember("000000000000002a", 2), "member 2 of this cluster is already running"),
+                new Case(new PeerProbe.ProbeResult.TimedOut(), "did not answer in time"),
                 new Case(new PeerProbe.ProbeResult.Other("it answered 404"), "is not a raftd peer port: it answered 404"));
         PeerProbe.ProbeResult[] found = new PeerProbe.ProbeResult[1];
         other.probe = url -> found[0];

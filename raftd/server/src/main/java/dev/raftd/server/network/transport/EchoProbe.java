@@ -22,7 +22,6 @@ final class EchoProbe {
     /// needs no confirmation.
     private static final long NEAR_MILLIS = 3;
     private static final long BURST_MILLIS_MAX = 100;
-    private static final long SMALL_TIMEOUT_MILLIS = 5_000;
     private static final long LARGE_TIMEOUT_MILLIS = 1_500;
     /// On a slower path, a large request may time out although none of its packets is lost.
     private static final long PROMPT_MILLIS_MAX = LARGE_TIMEOUT_MILLIS / 5;
@@ -54,6 +53,7 @@ final class EchoProbe {
 
     private final Echoes small;
     private final Echoes large;
+    private final PeerTimeouts timeouts;
     private final boolean isSecure;
     private final BooleanSupplier isUnanswered;
     private final ArrayDeque<Long> samplesMillis = new ArrayDeque<>();
@@ -72,10 +72,11 @@ final class EchoProbe {
     /// @param isSecure     whether the connections use TLS
     /// @param isUnanswered whether the peer leaves this member's messages unanswered; called once per round
     /// @param measured     called when [#distanceMillis] has become known
-    EchoProbe(Echoes small, Echoes large, boolean isSecure, BooleanSupplier isUnanswered, Runnable measured) {
+    EchoProbe(Echoes small, Echoes large, PeerTimeouts timeouts, boolean isSecure, BooleanSupplier isUnanswered, Runnable measured) {
         this.measured = measured;
         this.small = small;
         this.large = large;
+        this.timeouts = timeouts;
         this.isSecure = isSecure;
         this.isUnanswered = isUnanswered;
     }
@@ -158,7 +159,7 @@ final class EchoProbe {
     private long sendSmall() {
         try {
             if (isServed) {
-                return small.roundTripMillis(0, SMALL_TIMEOUT_MILLIS);
+                return small.roundTripMillis(0, timeouts.handshakeMillis());
             }
         } catch (RejectedException e) {
             // the peer logs each rejection, so wait until it accepts another stream

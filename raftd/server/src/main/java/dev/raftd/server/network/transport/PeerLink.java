@@ -80,7 +80,7 @@ final class PeerLink {
         snapshots = new SnapshotSender(context);
         timer = new ConnectTimer(context.dialer(), context.url(), context.metrics().roundTrips(context.name()));
         echoes = new EchoProbe(new EchoConnection(context, context.metrics().echoes(context.peer())), new EchoConnection(context, _ -> {}),
-                context.url().isSecure(), this::isUnanswered, context.receiver()::peerMeasured);
+                context.dialer().timeouts(), context.url().isSecure(), this::isUnanswered, context.receiver()::peerMeasured);
     }
 
     void start() {

@@ -1,5 +1,6 @@
 package dev.raftd.server.network.transport;
 
+import java.io.InterruptedIOException;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectReader;
 import dev.raftd.api.ApiJson;
@@ -58,6 +59,8 @@ public final class UrlProbe implements PeerProbe {
                 return new ProbeResult.Waiting();
             }
             return response.status() == 200 ? parseResponse(response) : new ProbeResult.Other("it answered " + response.status());
+        } catch (InterruptedIOException e) {
+            return new ProbeResult.TimedOut();
         } catch (HandshakeException e) {
             return new ProbeResult.Other(String.valueOf(e.getMessage()));
         } catch (IOException e) {

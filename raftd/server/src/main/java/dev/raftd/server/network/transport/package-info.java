@@ -1,6 +1,7 @@
 /// Exchanges messages between members over HTTP/1.1: one long-lived streaming POST per direction, and separate requests for snapshots.
 ///
 ///     HttpTransport ── send ──> PeerLink: bounded queue ─> StreamWriter ─> POST /raft/v1/stream   ──> the peer's PeerServer
+///                                  ├── copies of signs of life ─> ExpressStream ─> POST /raft/v1/express
 ///                                  └── MsgSnap ─> virtual thread, checksummed chunks ─> POST /raft/v1/snapshot
 ///     PeerDialer ─> PeerSocket ─> PeerExchange (streams, snapshots, notices, hashes, echoes) or ForwardingClient (calls of clients)
 ///     PeerServer ─> ProtocolSelector ── calls that a member forwards ──> ForwardedConnections: the client port's handlers for them
@@ -31,7 +32,10 @@
 /// 7. A handshake from before 0.6.0 is rejected with `wrong_version`, which stops neither member, and the link to its sender stays down.
 ///    No command reaches that peer in the meantime, because a leader sends commands only to peers whose responses it receives.
 ///
-/// The transport does not interpret entries, makes no Raft decisions and never resends a message. It reports the start and end of each
+/// 8. While a stream is behind, a message that [ExpressRules] selects may arrive twice, and before earlier ones. No such copy is delivered
+///    after the stream has ended. All timeouts come from [PeerTimeouts].
+///
+/// The transport does not interpret entries, makes no Raft decisions and resends no lost message. It reports the start and end of each
 /// stream and the exit notices, and probes a port on request; the replica decides whether its leader is dead.
 ///
 /// Threads: one event loop reads from all peers. Senders write small messages themselves; a platform thread per peer connects and writes
@@ -45,6 +49,8 @@
 ///
 /// - *HTTP/1.1 chunked streams.* One long POST per direction carries length-prefixed frames. It handles over a million small frames per
 ///   second, and `curl` can talk to it.
+/// - *Signs of life overtake as copies, and only when needed.* etcd always sends them on a second stream, so its leader keeps its term even
+///   if no entry arrives. Here, the first stream carries everything, its end is final, and a member with small writes uses no other.
 /// - *Echo requests have connections of their own.* They measure the round trip through proxies, find paths that drop large packets, and
 ///   carry the number of open files, which a member without free descriptors could not send on a new connection. A member sends them only
 ///   to a peer that has accepted its stream.

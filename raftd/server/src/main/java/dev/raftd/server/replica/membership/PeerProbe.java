@@ -6,7 +6,7 @@ public interface PeerProbe {
     /// Always reports no response; for simulations without URLs.
     PeerProbe NONE = peerUrl -> new ProbeResult.NoResponse();
 
-    /// May block for about a second, so it is called on the background executor.
+    /// May block for a few election timeouts, so it is called on the background executor.
     ProbeResult probe(String peerUrl);
 
     /// What responds at the URL.
@@ -16,6 +16,9 @@ public interface PeerProbe {
 
         /// A raftd that runs no member yet, such as one that waits to join.
         record Waiting() implements ProbeResult {}
+
+        /// A process has accepted the connection, but has not answered in time.
+        record TimedOut() implements ProbeResult {}
 
         /// The URL's host name cannot be resolved.
         record Unresolved(String host) implements ProbeResult {}

@@ -28,6 +28,8 @@ public final class PeerUrlCheck {
             case ProbeResult.ClusterMember r ->
                 refused(a, MemberIds.member(r.id()) + " of this cluster is already running at " + url
                         + (newMember instanceof MemberChange.Replace replace && replace.old() == r.id() ? "; stop it first" : ""));
+            case ProbeResult.TimedOut _ ->
+                refused(a, "a process at " + url + " accepts connections, but did not answer in time; stop it, or retry if it is busy");
             case ProbeResult.Other o -> refused(a, url + " is not a raftd peer port: " + o.what());
         };
     }

@@ -48,7 +48,7 @@ class EchoProbeTest {
     private boolean isUnanswered = true;
 
     private EchoProbe probe(boolean isSecure) {
-        EchoProbe probe = new EchoProbe(small, large, isSecure, () -> isUnanswered, () -> {});
+        EchoProbe probe = new EchoProbe(small, large, PeerTimeouts.DEFAULT, isSecure, () -> isUnanswered, () -> {});
         probe.streamAccepted();
         return probe;
     }
@@ -119,7 +119,7 @@ class EchoProbeTest {
 
     @Test
     void aPeerGetsRequestsOnlyBetweenAcceptingAStreamAndRejectingOne() {
-        rounds(new EchoProbe(small, large, false, () -> true, () -> {}), 3);
+        rounds(new EchoProbe(small, large, PeerTimeouts.DEFAULT, false, () -> true, () -> {}), 3);
         assertThat(small.requests).isEmpty();
         small.rejects = true;
         rounds(probe(false), 3);

@@ -113,6 +113,16 @@ class LinkEvidenceTest {
     }
 
     @Test
+    void onlyTheTimeBeyondTheRoundTripCanBeARetransmission() {
+        ConnectTimer timer = new ConnectTimer(new PeerDialer(), PeerUrl.get("http://127.0.0.1:1"), _ -> {});
+        assertThat(timer.beyondRoundTrip(1_000)).as("before the first sample").isEqualTo(1_000);
+        List.of(970L, 960L, 1_960L).forEach(timer::add);
+        assertThat(timer.beyondRoundTrip(970)).isEqualTo(10);
+        assertThat(timer.beyondRoundTrip(1_960)).isEqualTo(1_000);
+        assertThat(timer.beyondRoundTrip(Link.CONNECT_MILLIS_MAX)).isEqualTo(Link.CONNECT_MILLIS_MAX);
+    }
+
+    @Test
     void everyRoundTripIsMeasured() {
         List<Double> seconds = new ArrayList<>();
         new ConnectTimer(new PeerDialer(), PeerUrl.get("http://127.0.0.1:1"), seconds::add).measure();

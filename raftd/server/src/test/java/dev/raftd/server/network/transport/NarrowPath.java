@@ -22,6 +22,8 @@ final class NarrowPath implements AutoCloseable {
     final AtomicInteger streams = new AtomicInteger();
     /// Limits the streams to 100 KB/s.
     volatile boolean isNarrow;
+    /// Holds back the first bytes in each direction.
+    volatile long delayMillis;
     private final ServerSocket server = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
@@ -56,6 +58,7 @@ final class NarrowPath implements AutoCloseable {
             byte[] head = in.readNBytes(STREAM_REQUEST.length);
             boolean isStream = Arrays.equals(head, STREAM_REQUEST);
             streams.addAndGet(isStream ? 1 : 0);
+            Thread.sleep(delayMillis);
             out.write(head);
             byte[] buffer = new byte[TRICKLE_BYTES];
             for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
