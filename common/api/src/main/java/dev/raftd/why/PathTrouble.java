@@ -112,9 +112,9 @@ record PathTrouble(ClusterState state) {
         boolean isSenderSlow = isShared(directions().filter(other -> other.link.peer() == d.link.peer()), this::receivesSlowly);
         return Optional.of(new Cause(CauseCode.SLOW_NETWORK, isSenderSlow ? d.link.peer() : d.observer.id(),
                 "the link from " + sender + " to " + receiver + " is too slow for large values: a message of " + message.totalBytes()
-                        + " bytes takes " + DurationText.of(neededMillis) + ", and heartbeats wait behind it",
-                "check the bandwidth between them, or write smaller values; if the link is meant to be slow, raise --election on all "
-                        + "members above that time",
+                        + " bytes takes " + DurationText.of(neededMillis) + ", and later writes wait behind it",
+                "check the bandwidth between them, or write smaller values; if the link is meant to be slow, raise --request-timeout "
+                        + "above that time",
                 List.of(receiver + ": " + message.receivedBytes() + " of " + message.totalBytes() + " bytes of a message from " + sender
                         + " arrived in " + DurationText.of(message.millis()) + ", about " + kilobitsPerSecond + " kbit/s"),
                 neededMillis));

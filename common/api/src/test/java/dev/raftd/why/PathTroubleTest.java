@@ -36,7 +36,7 @@ class PathTroubleTest extends ThreeMembers {
             assertThat(cause.member()).isEqualTo(3);
             assertThat(cause.sentence()).contains("from member 1 to member 3", "1000000 bytes takes 8 s");
             assertThat(cause.evidence().getFirst()).endsWith("about 1000 kbit/s");
-            assertThat(cause.next()).contains("bandwidth").doesNotContain("firewall");
+            assertThat(cause.next()).contains("bandwidth").doesNotContain("firewall", "--election");
         });
     }
 
