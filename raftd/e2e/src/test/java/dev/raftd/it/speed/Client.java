@@ -31,6 +31,8 @@ final class Client implements AutoCloseable {
             EtcdApi.CompactionRequest.getDefaultInstance(), EtcdApi.CompactionResponse.getDefaultInstance());
     static final MethodDescriptor<EtcdApi.MemberAddRequest, EtcdApi.MemberAddResponse> MEMBER_ADD = unary("Cluster/MemberAdd",
             EtcdApi.MemberAddRequest.getDefaultInstance(), EtcdApi.MemberAddResponse.getDefaultInstance());
+    static final MethodDescriptor<EtcdApi.MoveLeaderRequest, EtcdApi.MoveLeaderResponse> MOVE_LEADER = unary("Maintenance/MoveLeader",
+            EtcdApi.MoveLeaderRequest.getDefaultInstance(), EtcdApi.MoveLeaderResponse.getDefaultInstance());
     private static final MethodDescriptor<EtcdApi.StatusRequest, EtcdApi.StatusResponse> STATUS = unary("Maintenance/Status",
             EtcdApi.StatusRequest.getDefaultInstance(), EtcdApi.StatusResponse.getDefaultInstance());
     private static final MethodDescriptor<EtcdApi.WatchRequest, EtcdApi.WatchResponse> WATCH = unary("Watch/Watch",
@@ -71,6 +73,11 @@ final class Client implements AutoCloseable {
 
     private <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method) {
         return channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS));
+    }
+
+    /// Ends gRPC's backoff for all members.
+    void reconnect() {
+        channel.resetConnectBackoff();
     }
 
     void connect() throws InterruptedException {

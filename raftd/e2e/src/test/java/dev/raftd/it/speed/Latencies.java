@@ -14,6 +14,11 @@ final class Latencies {
         micros.recordValue(duration);
     }
 
+    /// @param finished gets no further calls
+    synchronized void addAll(Latencies finished) {
+        micros.add(finished.micros);
+    }
+
     void addSince(long startNanos) {
         addMicros((System.nanoTime() - startNanos) / 1_000);
     }
@@ -28,6 +33,10 @@ final class Latencies {
 
     double medianMillis() {
         return millis(50);
+    }
+
+    synchronized double meanMillis() {
+        return micros.getMean() / 1e3;
     }
 
     double p99Millis() {

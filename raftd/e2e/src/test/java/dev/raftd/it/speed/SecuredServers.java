@@ -23,23 +23,43 @@ final class SecuredServers implements AutoCloseable {
             cd "$0"
             $new -subj /CN=authority -keyout ca.key -out ca.crt
             $new -subj /CN=member -keyout member.key -out member.crt -CA ca.crt -CAkey ca.key \
-                -addext basicConstraints=CA:FALSE -addext subjectAltName=IP:127.0.0.1
+                -addext basicConstraints=CA:FALSE -addext subjectAltName="$1"
             """;
     private static final int MEMBERS_MAX = 6;
+
+    /// Where the members run. They are numbered from 0.
+    interface Hosts {
+        Hosts LOOPBACK = new Hosts() {};
+
+        default String address(int member) {
+            return "127.0.0.1";
+        }
+
+        default List<String> command(int member, List<String> command) throws IOException {
+            return command;
+        }
+    }
 
     final List<Server> members = new ArrayList<>();
     /// Has the certificates.
     final Path dir;
     private final Program program;
+    private final Hosts hosts;
     private final List<String> options;
     /// The client ports, then the peer ports, then those for health checks.
     private final List<Integer> ports = Dist.freePorts(3 * MEMBERS_MAX);
 
     SecuredServers(Program program, Path parent, String... options) throws IOException, InterruptedException {
+        this(program, parent, Hosts.LOOPBACK, options);
+    }
+
+    SecuredServers(Program program, Path parent, Hosts hosts, String... options) throws IOException, InterruptedException {
         this.program = program;
+        this.hosts = hosts;
         this.options = List.of(options);
         dir = Files.createTempDirectory(parent, program.name());
-        Dist.Result created = Dist.run("", List.of("sh", "-ec", CERTIFICATES, dir.toString()));
+        String names = IntStream.range(0, MEMBERS_MAX).mapToObj(i -> "IP:" + hosts.address(i)).distinct().collect(Collectors.joining(","));
+        Dist.Result created = Dist.run("", List.of("sh", "-ec", CERTIFICATES, dir.toString(), names));
         assertThat(created.status()).as(created.err()).isZero();
     }
 
@@ -62,7 +82,7 @@ final class SecuredServers implements AutoCloseable {
 
     private void startMember(int count, String state) throws IOException {
         int i = members.size();
-        String clientUrl = "https://127.0.0.1:" + ports.get(i);
+        String clientUrl = "https://" + endpoint(i);
         String cluster = IntStream.range(0, count).mapToObj(each -> "m" + each + "=" + peerUrl(each)).collect(Collectors.joining(","));
         List<String> command = new ArrayList<>(program.isRaftd() ? List.of(program.daemon(), "etcd") : List.of(program.daemon()));
         command.addAll(List.of("--name=m" + i, "--data-dir=m" + i, "--initial-cluster=" + cluster, "--initial-cluster-state=" + state,
@@ -72,23 +92,28 @@ final class SecuredServers implements AutoCloseable {
             command.addAll(List.of("--" + flag, "--peer-" + flag));
         }
         command.addAll(options);
-        Client client = secured(NettyChannelBuilder.forAddress("127.0.0.1", ports.get(i)));
-        members.add(new Server(new ProcessBuilder(command).directory(dir.toFile()), ports.get(i), dir.resolve("m" + i), client));
+        Client client = secured(NettyChannelBuilder.forAddress(hosts.address(i), ports.get(i)));
+        ProcessBuilder builder = new ProcessBuilder(hosts.command(i, command)).directory(dir.toFile());
+        members.add(new Server(builder, ports.get(i), dir.resolve("m" + i), client));
+    }
+
+    private String endpoint(int i) {
+        return hosts.address(i) + ":" + ports.get(i);
     }
 
     private String peerUrl(int i) {
-        return "https://127.0.0.1:" + ports.get(MEMBERS_MAX + i);
+        return "https://" + hosts.address(i) + ":" + ports.get(MEMBERS_MAX + i);
     }
 
     private String healthUrl(int i) {
-        return Servers.url(ports.get(2 * MEMBERS_MAX + i));
+        return "http://" + hosts.address(i) + ":" + ports.get(2 * MEMBERS_MAX + i);
     }
 
     /// A client that takes turns among those of the members that have accepted its connection, as etcd's clients do.
     Client balanced(List<Server> among) throws IOException {
         // jetcd resolves this scheme
-        String target = among.stream().map(member -> "127.0.0.1:" + member.port).collect(Collectors.joining(",", "ip:///", ""));
-        return secured(NettyChannelBuilder.forTarget(target).overrideAuthority("127.0.0.1").defaultLoadBalancingPolicy("round_robin"));
+        String target = among.stream().map(member -> endpoint(members.indexOf(member))).collect(Collectors.joining(",", "ip:///", ""));
+        return secured(NettyChannelBuilder.forTarget(target).overrideAuthority(hosts.address(0)).defaultLoadBalancingPolicy("round_robin"));
     }
 
     private Client secured(NettyChannelBuilder builder) throws IOException {

@@ -114,6 +114,10 @@ final class Servers implements AutoCloseable {
     }
 
     Server leader() throws InterruptedException {
+        return leader(members);
+    }
+
+    static Server leader(List<Server> members) throws InterruptedException {
         List<Server> leaders = new ArrayList<>();
         Wait.until("a leader", () -> leaders.addAll(members.stream().filter(Servers::leads).limit(1).toList()));
         return leaders.getFirst();

@@ -19,14 +19,15 @@ final class SpeedAgainstEtcd {
     /// The parts that the name `speed` stands for.
     private static final List<String> SPEED = List.of("rates", "start", "first", "idle", "memory", "kubernetes");
     private static final List<String> PARTS = List
-            .of(System.getProperty("speed.parts", "deployed,speed,store,fairness,failover,restart").split(",", -1));
+            .of(System.getProperty("speed.parts", "deployed,speed,store,fairness,failover,restart,sites").split(",", -1));
 
     @Test
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void measure(@TempDir Path dir) throws Exception {
         assertThat(PARTS).as("speed.parts")
                 .allSatisfy(
-                        part -> assertThat(part).isIn("deployed", "speed", "store", "fairness", "failover", "restart", "rates", "start",
+                        part -> assertThat(part).isIn("deployed", "speed", "store", "fairness", "failover", "restart", "sites", "rates",
+                                "start",
                                 "first",
                                 "idle", "memory",
                                 "kubernetes"));
@@ -50,6 +51,9 @@ final class SpeedAgainstEtcd {
         }
         if (PARTS.contains("restart")) {
             RollingRestart.compare(dir, new Report("restart"));
+        }
+        if (PARTS.contains("sites")) {
+            ThreeSites.compare(dir, new Report("sites"));
         }
     }
 
