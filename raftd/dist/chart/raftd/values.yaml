@@ -140,6 +140,9 @@ antiAffinity: preferred
 # Merged over the anti-affinity.
 affinity: {}
 topologySpreadConstraints: []
+# The leader priority of the members in each zone, such as {eu-west-1a: 1}. Other zones have 0, and the highest priority leads.
+# A member's zone is its node's label topology.kubernetes.io/zone, which Kubernetes passes to pods from 1.35 on.
+leaderPriorities: {}
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""

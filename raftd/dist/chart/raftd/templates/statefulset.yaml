@@ -47,7 +47,24 @@ spec:
       containers:
         - name: raftd
           {{- include "raftd.image" . | nindent 10 }}
+          {{- with .Values.leaderPriorities }}
+          # All pods have one template, and their zone is known only after they are scheduled.
+          command:
+            - /bin/sh
+            - -c
+            - |
+              case $ETCD_ZONE in
+                {{- range $zone, $priority := . }}
+                {{ squote $zone }}) export ETCD_LEADER_PRIORITY={{ int $priority }} ;;
+                {{- end }}
+                '') echo "leaderPriorities has no effect, because this pod has no label topology.kubernetes.io/zone;" \
+                  "label the node, and use Kubernetes 1.35 or the feature gate PodTopologyLabelsAdmission" >&2 ;;
+              esac
+              exec raftd etcd "$@"
+            - raftd
+          {{- else }}
           command: [raftd, etcd]
+          {{- end }}
           args:
             - --self-repair
             # Shrinking keeps the claims, so a pod that is added again finds the data of a removed member.
@@ -103,6 +120,12 @@ spec:
             - name: POD_NAME
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
+            {{- if not (toJson .Values.extraEnv | contains "\"ETCD_ZONE\"") }}
+            # Kubernetes copies this label from the node. Without the label, the variable is empty.
+            - name: ETCD_ZONE
+              valueFrom:
+                fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
+            {{- end }}
             - name: MEMBERS
               valueFrom:
                 configMapKeyRef: {name: {{ quote $name }}, key: members}

@@ -2,14 +2,21 @@ package dev.raftd.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.yaml.snakeyaml.Yaml;
 
 /// What Helm makes of the chart's values, without a cluster.
 @Tag("full")
@@ -19,7 +26,7 @@ final class ChartValuesIT {
             + ",backup.retention=24h,s3.endpoint=https://s3.example,s3.region=eu,s3.credentialsSecret=keys,s3.caSecret=ca"
             + ",monitoring.serviceMonitor=true,monitoring.prometheusRule=true,monitoring.dashboard=true,monitoring.labels.release=prometheus"
             + ",antiAffinity=required,auth.rootPasswordSecret=root,nodeSelector.disk=ssd,podLabels.team=a,replicas=5"
-            + ",serviceAccount.create=true,serviceAccount.annotations.role=a,restore.from=s3://bucket/a";
+            + ",leaderPriorities.east=1,serviceAccount.create=true,serviceAccount.annotations.role=a,restore.from=s3://bucket/a";
     private static final String CREDENTIALS = "follow.caSecret=ca,follow.certSecret=cert,follow.user=copy,follow.passwordSecret=login";
     /// [#EVERYTHING] has a restore, which excludes these.
     private static final String COPY = "--set 'follow.urls={https://a:2379,https://b:2379}'," + CREDENTIALS;
@@ -52,6 +59,9 @@ final class ChartValuesIT {
             restore.from=s3://a/b                     | no credentials
             backup.to=s3://a/b                        | no credentials
             backup.to=s3://                           | names no bucket
+            leaderPriorities.east=high                | leaderPriorities/east
+            leaderPriorities.east=2147483648          | leaderPriorities/east
+            leaderPriorities.a*=1                     | a*
             restore.id=a/b                            | restore/id
             resources.limits.memory=256Mi             | 1Gi or more
             resources.limits.memory=0.3Gi             | 1Gi or more
@@ -176,6 +186,48 @@ final class ChartValuesIT {
             "follow.urls={http://release-name-raftd.other.svc:2379}"})
     void acceptsValuesThatWork(String values) throws Exception {
         assertThat(shell("helm template $CHART --set " + values)).contains("kind: StatefulSet").doesNotContain("Error");
+    }
+
+    /// Runs the container's command as the kubelet would, but with `raftd config check` in the place of the member.
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            east  | 2000000 | false
+            far.1 | -1      | false
+            west  | 0       | false
+            ''    | 0       | true
+            """)
+    void aMemberTakesThePriorityOfItsZone(String zone, String priority, boolean warns, @TempDir Path bin) throws Exception {
+        JsonNode container = memberContainer("--set-json 'leaderPriorities={\"east\": 2000000, \"far.1\": -1}'");
+        assertThat(zoneSources(container)).containsExactly("metadata.labels['topology.kubernetes.io/zone']");
+        Path raftd = Files.writeString(bin.resolve("raftd"),
+                "#!/bin/sh\nexec " + Dist.HOME.resolve("bin/raftd") + " config check \"$@\"\n");
+        Files.setPosixFilePermissions(raftd, PosixFilePermissions.fromString("rwx------"));
+        List<String> command = new ArrayList<>(List.of("env", "PATH=" + bin + ":" + System.getenv("PATH"), "ETCD_ZONE=" + zone));
+        container.path("command").forEach(word -> command.add(word.asText()));
+        command.add("--name=first");
+        Dist.Result result = Dist.run("", command);
+        assertThat(result.status()).as(result.err()).isZero();
+        assertThat(result.out()).containsPattern("leader-priority\\W+?" + priority + "\\b").containsPattern("name\\W+first").contains(zone);
+        assertThat(result.err().contains("leaderPriorities has no effect")).isEqualTo(warns);
+    }
+
+    @Test
+    void aMemberHasAZoneWithoutAnyValueAndExtraEnvReplacesIt() throws Exception {
+        JsonNode container = memberContainer("--set leaderPriorities=null");
+        assertThat(container.path("command")).hasToString("[\"raftd\",\"etcd\"]");
+        assertThat(zoneSources(container)).hasSize(1);
+        assertThat(zoneSources(memberContainer("--set extraEnv[0].name=ETCD_ZONE,extraEnv[0].valueFrom.fieldRef.fieldPath=spec.nodeName")))
+                .containsExactly("spec.nodeName");
+    }
+
+    private static JsonNode memberContainer(String flags) throws IOException, InterruptedException {
+        Object statefulSet = new Yaml().load(shell("helm template $CHART -s templates/statefulset.yaml " + flags));
+        return Member.JSON.valueToTree(statefulSet).at("/spec/template/spec/containers/0");
+    }
+
+    private static List<String> zoneSources(JsonNode container) {
+        return container.path("env").valueStream().filter(variable -> variable.path("name").asText().equals("ETCD_ZONE"))
+                .map(variable -> variable.at("/valueFrom/fieldRef/fieldPath").asText()).toList();
     }
 
     @Test
