@@ -196,6 +196,7 @@ final class EtcdctlOptionsIT {
         }
         if (line.contains("json")) {
             return Member.JSON.readTree(out.substring(out.indexOf(line.startsWith("endpoint") ? '[' : '{'))
+                    .replaceAll(",\\s*\"leader_id\":[^,}]+", "")
                     .replaceAll("\"(cluster_id|member_id|raft_term|lease|id|ttl|took|endpoint)\":[^,}]+", "\"$1\":0"));
         }
         if (line.contains("--detail")) {

@@ -75,7 +75,8 @@ class EtcdctlHabitsIT {
 
     /// Parses JSON without the fields that identify the server.
     private static JsonNode comparable(String json) throws IOException {
-        return Member.JSON.readTree(json.replaceAll("\"(cluster_id|member_id|raft_term)\":\\d+", "\"$1\":0"));
+        return Member.JSON
+                .readTree(json.replaceAll(",\"leader_id\":[^,}]+", "").replaceAll("\"(cluster_id|member_id|raft_term)\":\\d+", "\"$1\":0"));
     }
 
     private static void assertSameJson(String input, String... words) throws Exception {

@@ -90,13 +90,14 @@ final class GatewayIT {
         }
     }
 
-    /// Ignores [KnownDifference#IDS], [KnownDifference#TERM] and [KnownDifference#ERROR_FIELD].
+    /// Ignores [KnownDifference#IDS], [KnownDifference#TERM], [KnownDifference#LEADER_ID] and [KnownDifference#ERROR_FIELD].
     private JsonResponse post(int port, String path, String body) throws IOException {
         Request request = new Request.Builder().url("http://127.0.0.1:" + port + "/v3/" + path).post(RequestBody.create(body, null))
                 .build();
         try (Response response = http.newCall(request).execute()) {
             JsonNode json = Member.JSON.readTree(response.body().string());
-            json.findValues("header").forEach(header -> ((ObjectNode) header).remove(List.of("cluster_id", "member_id", "raft_term")));
+            json.findValues("header")
+                    .forEach(header -> ((ObjectNode) header).remove(List.of("cluster_id", "member_id", "raft_term", "leader_id")));
             if (json.has("error") && json.get("error").equals(json.get("message"))) {
                 ((ObjectNode) json).remove("error");
             }

@@ -16,6 +16,8 @@ enum KnownDifference {
     REMAINING_TTL("etcdserverpb.LeaseTimeToLiveResponse.TTL"),
     /// etcd 3.5 does not have this field.
     HASH_REVISION("etcdserverpb.HashKVResponse.hash_revision"),
+    /// Nor this one, which etcd 3.8 adds.
+    LEADER_ID("etcdserverpb.ResponseHeader.leader_id"),
     /// Tokens are random.
     TOKEN("etcdserverpb.AuthenticateResponse.token"),
 

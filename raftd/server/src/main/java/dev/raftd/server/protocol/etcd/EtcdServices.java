@@ -49,7 +49,7 @@ public final class EtcdServices {
     /// @param background runs tasks that read the whole store or wait for the disk
     public EtcdServices(LocalMember member, Limits limits, Gate gate, Executor background) {
         this.background = background;
-        Headers headers = new Headers(member.clusterId, member.id, member.term, member.revision);
+        Headers headers = new Headers(member.clusterId, member.id, member.term, member.revision, gate::leader);
         methods.putAll(new KvService(gate, headers).methods());
         // etcd's request timeout
         changeRetries = new ChangeRetries(ticks(5_000 + 2 * member.electionMillis));

@@ -10,7 +10,8 @@ import java.util.function.UnaryOperator;
 ///
 /// @param term     returns this member's current term
 /// @param revision returns the store's current revision
-record Headers(long clusterId, long memberId, LongSupplier term, LongSupplier revision) {
+/// @param leader   returns the leader that this member knows, 0 for none
+record Headers(long clusterId, long memberId, LongSupplier term, LongSupplier revision, LongSupplier leader) {
     EtcdApi.ResponseHeader now() {
         return at(revision.getAsLong());
     }
@@ -40,6 +41,7 @@ record Headers(long clusterId, long memberId, LongSupplier term, LongSupplier re
                 .setMemberId(memberId)
                 .setRevision(revision)
                 .setRaftTerm(term.getAsLong())
+                .setLeaderId(leader.getAsLong())
                 .build();
     }
 }

@@ -69,7 +69,7 @@ final class MaintenanceService {
                 "/etcdserverpb.Maintenance/Defragment",
                 new GrpcRoute(Access.ROOT, GrpcMethod.unary(EtcdApi.DefragmentRequest.parser(),
                         // the store does not need defragmentation
-                        (request, call) -> call.respond(EtcdApi.DefragmentResponse.getDefaultInstance()))),
+                        (request, call) -> call.respond(EtcdApi.DefragmentResponse.newBuilder().setHeader(headers.now()).build()))),
                 "/etcdserverpb.Maintenance/Downgrade",
                 new GrpcRoute(Access.ROOT, GrpcMethod.unary(EtcdApi.DowngradeRequest.parser(),
                         (request, call) -> call.end(downgradeRefusal(request)))),

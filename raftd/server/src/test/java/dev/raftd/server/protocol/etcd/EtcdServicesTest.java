@@ -292,6 +292,19 @@ final class EtcdServicesTest {
         creation.run();
     }
 
+    @Test
+    void aHeaderNamesTheLeaderThatTheMemberKnowsNow() throws InterruptedException {
+        TestCall watcher = open("etcdserverpb.Watch/Watch")
+                .send(EtcdApi.WatchRequest.newBuilder().setCreateRequest(EtcdApi.WatchCreateRequest.newBuilder().setKey(NAME)));
+        assertThat(watcher.next(EtcdApi.WatchResponse.class).getHeader().getLeaderId()).isEqualTo(1);
+        for (long leader : new long[]{-3, 0}) {
+            requests.leader = leader;
+            assertThat(call("etcdserverpb.KV/Put", EtcdApi.PutRequest.newBuilder().setKey(NAME), EtcdApi.PutResponse.class).getHeader()
+                    .getLeaderId()).isEqualTo(leader);
+            assertThat(watcher.next(EtcdApi.WatchResponse.class).getHeader().getLeaderId()).isEqualTo(leader);
+        }
+    }
+
     // leases
 
     /// Otherwise, the response could confirm the lease at a revision in which it was already revoked.

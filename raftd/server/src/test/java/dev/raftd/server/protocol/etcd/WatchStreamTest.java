@@ -59,7 +59,7 @@ final class WatchStreamTest {
 
     WatchStreamTest() {
         store.publish();
-        stream = new WatchStream(client, gate.watches(), new Headers(1, 1, () -> 1, this::revision), new EventMessages(),
+        stream = new WatchStream(client, gate.watches(), new Headers(1, 1, () -> 1, this::revision, () -> 1), new EventMessages(),
                 ended -> {});
     }
 

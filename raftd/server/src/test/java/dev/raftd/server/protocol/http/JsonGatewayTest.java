@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Timeout;
 /// etcd's JSON API, the only one that Patroni and APISIX use.
 @Timeout(120)
 final class JsonGatewayTest extends ServerTest {
-    private static final String HEADER = "\"header\":{\"cluster_id\":\"9\",\"member_id\":\"1\",\"revision\":\"%d\",\"raft_term\":\"3\"}";
+    private static final String HEADER = "\"header\":{\"cluster_id\":\"9\",\"member_id\":\"1\",\"revision\":\"%d\",\"raft_term\":\"3\","
+            + "\"leader_id\":\"1\"}";
 
     private static String header(long revision) {
         return HEADER.formatted(revision);
