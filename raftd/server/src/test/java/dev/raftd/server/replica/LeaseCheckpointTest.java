@@ -145,6 +145,57 @@ final class LeaseCheckpointTest {
     }
 
     @Test
+    void aCheckpointIsRemovedWhileTheLeadershipIsBeingConfirmed() {
+        start(ReplicaConfig.Features.DEFAULT);
+        pass(20);
+        long index = appliedIndex();
+        List<Result<LeaseTime>> answers = new ArrayList<>();
+        cluster.drops = message -> message.type() == MessageType.MSG_HEARTBEAT_RESP;
+
+        cluster.replica(cluster.leader()).requests().lease(LEASE, true, answers::add);
+        cluster.tick(2);
+
+        assertThat(answers).isEmpty();
+        try (StoreView view = cluster.view(cluster.leader())) {
+            assertThat(view.leaseCheckpoints().endMillis()).isEmpty();
+        }
+        cluster.drops = _ -> false;
+        cluster.until("the answer", () -> !answers.isEmpty());
+        assertThat(appliedIndex()).isEqualTo(index + 1);
+    }
+
+    @Test
+    void aRenewalThatIsConfirmedBeforeTheRemovalOfItsCheckpointNeedsNoSecondEntry() {
+        start(ReplicaConfig.Features.DEFAULT);
+        pass(20);
+        long index = appliedIndex();
+        List<Result<LeaseTime>> answers = new ArrayList<>();
+        cluster.drops = message -> message.type() == MessageType.MSG_APP;
+
+        cluster.replica(cluster.leader()).requests().lease(LEASE, true, answers::add);
+        cluster.tick(2);
+
+        assertThat(answers).isEmpty();
+        cluster.drops = _ -> false;
+        cluster.until("the answer", () -> !answers.isEmpty());
+        assertThat(TestCluster.ok(answers.getFirst())).isNotNull();
+        assertThat(appliedIndex()).isEqualTo(index + 1);
+    }
+
+    @Test
+    void aLeaseGetsNoCheckpointWhileItsRenewalIsBeingConfirmed() {
+        start(ReplicaConfig.Features.DEFAULT);
+        cluster.tick(TICKS_PER_SECOND - 2);
+        long index = appliedIndex();
+        cluster.drops = message -> message.type() == MessageType.MSG_HEARTBEAT_RESP;
+
+        cluster.replica(cluster.leader()).requests().lease(LEASE, true, _ -> {});
+        cluster.tick(TICKS_PER_SECOND / 2);
+
+        assertThat(appliedIndex()).isEqualTo(index);
+    }
+
+    @Test
     void regularRenewalsWriteNoEntries() {
         start(ReplicaConfig.Features.DEFAULT);
         long index = appliedIndex();

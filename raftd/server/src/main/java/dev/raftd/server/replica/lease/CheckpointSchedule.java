@@ -115,6 +115,17 @@ public final class CheckpointSchedule {
                 leases.size());
     }
 
+    /// See [LeaseClock#prepareRenewal].
+    void prepareRenewal(long lease, long tick) {
+        TrackedLease tracked = Objects.requireNonNull(leases.get(lease));
+        if (tracked.idleTick < tick + firstIntervalTicks) {
+            schedule(tracked, tick + firstIntervalTicks);
+        }
+        if (tracked.mayHaveCheckpoint) {
+            waiting.add(new Renewal(lease, _ -> {}));
+        }
+    }
+
     void renewed(long lease, long tick, long endTick) {
         TrackedLease tracked = leases.get(lease);
         if (tracked != null) {
@@ -185,10 +196,20 @@ public final class CheckpointSchedule {
         if (isApplied) {
             command.renewed().forEach(lease -> update(lease, tracked -> setMayHaveCheckpoint(tracked, false)));
             command.idle().forEach(lease -> update(lease.id(), tracked -> setMayHaveCheckpoint(tracked, true)));
+            addRenewalsWithoutCheckpoint();
             answerRenewals(true);
         } else {
             command.idle().forEach(lease -> update(lease.id(), tracked -> schedule(tracked, tracked.idleTick)));
             failRenewals();
+        }
+    }
+
+    /// These renewals were confirmed while the entry that removes their checkpoint was in flight, and need no second one.
+    private void addRenewalsWithoutCheckpoint() {
+        for (int left = waiting.size(); left > 0; left--) {
+            Renewal renewal = waiting.remove();
+            TrackedLease tracked = leases.get(renewal.lease);
+            (tracked == null || tracked.mayHaveCheckpoint ? waiting : renewalsInFlight).add(renewal);
         }
     }
 

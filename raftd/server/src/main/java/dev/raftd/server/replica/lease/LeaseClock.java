@@ -181,6 +181,14 @@ public final class LeaseClock {
         return next.isEmpty() || next.first().deadlineTick > tick ? null : next.pollFirst();
     }
 
+    /// Called when a renewal arrives. The lease gets no new checkpoint, and an existing one is removed while the leadership is being
+    /// confirmed. That saves a round trip to the followers.
+    public void prepareRenewal(long lease) {
+        if (checkpoints != null && time(lease) != null) {
+            checkpoints.prepareRenewal(lease, tick);
+        }
+    }
+
     /// Renews a lease. An overdue lease can be renewed until its expiry is proposed.
     ///
     /// @param requestTick the tick at which the client's request arrived; the new time to live starts there

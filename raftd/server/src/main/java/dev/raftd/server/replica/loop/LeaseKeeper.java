@@ -111,6 +111,9 @@ final class LeaseKeeper {
 
     @SuppressWarnings("NullAway") // it does not see that the type argument is nullable
     private void confirmedLease(long id, boolean renew, Reply<@Nullable LeaseTime> reply) {
+        if (renew) {
+            leases.prepareRenewal(id);
+        }
         long since = state.tick();
         long term = state.view().term();
         requests.read(confirmed -> {
