@@ -42,6 +42,8 @@ final class RenewalsIT {
         start();
         renewAll();
         assertThat(members.getFirst().get("/v1/clients").body()).as("the leader counts them for their client").contains("grpc-java");
+        assertThat(members.getLast().post("/v1/leases/2/keep-alive", "").body()).contains("\"ttlSeconds\":200");
+        assertThat(members.getLast().post("/v1/leases/ff/keep-alive", "").body()).contains("lease_not_found");
     }
 
     private void start() throws IOException {

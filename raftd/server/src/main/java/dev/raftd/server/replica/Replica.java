@@ -193,7 +193,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         peerCalls = new PeerCalls(self, config.incarnation(), message -> {
             counters.messagesSent.increment();
             transport.send(message);
-        }, transport::isBusy);
+        });
         writer = new LogWriter(self, log, files, new LoopNotifier(), background, config.limits().compaction().pause(), nanoTime, counters,
                 journeys);
         Compactor compactor = new Compactor(config.limits().compaction(), files, writer, background, this::runOnLoop,

@@ -88,7 +88,8 @@ public final class Gate implements AuthListener, AutoCloseable {
         memory = new RequestMemory(requestBytes, config.limits().times().client().queueTimeout());
         keys = new KeyGate(guard, limits, pool, views, budgets.share(MemoryPlan.Share.SORTS));
         leases = new LeaseGate(guard, pool, views);
-        renewals = new SharedRenewals(config.id(), requests.leaseSecondsMin(), requests::leader, requests.peerCalls(), leases::renewShared);
+        renewals = new SharedRenewals(config.id(), requests.leaseSecondsMin(), config.limits().times().proxyMillis(), requests.peerCalls(),
+                leases.local(requests));
         members = new MemberGate(guard);
         clientLimits = new LimitGate(guard);
         follow = new FollowGate(guard);

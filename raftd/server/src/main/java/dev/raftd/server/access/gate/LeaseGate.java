@@ -3,21 +3,20 @@ package dev.raftd.server.access.gate;
 import dev.raftd.api.Bytes;
 import dev.raftd.server.base.reply.Failure;
 import dev.raftd.server.base.reply.Reply;
-import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.network.net.StreamedResponse;
 import dev.raftd.server.replica.lease.LeaseClock.LeaseTime;
 import dev.raftd.server.replica.pending.CommandResult;
+import dev.raftd.server.replica.requests.Requests;
 import dev.raftd.server.store.kv.Command;
 import dev.raftd.server.store.kv.Lease;
 import dev.raftd.server.store.kv.StoreView;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Calls on leases. Only the leader knows the remaining time of a lease, so [#renew] and [#timeToLive] fail on other members. Thread-safe.
+/// Calls on leases. Only the leader knows the remaining time of a lease, so [#timeToLive] fails on other members. Thread-safe.
 public final class LeaseGate {
     /// The result of a grant, with the id and time to live that the gate chose.
     public record Grant(long id, long ttlSeconds, CommandResult done) {}
@@ -62,24 +61,37 @@ public final class LeaseGate {
         guard.writeInTurn(caller, new Command.RevokeLease(id), null, null, guard.meter().write(caller).until(reply, KeyGate::end));
     }
 
-    /// Answers with null if the lease does not exist.
-    public void renew(Caller caller, long id, Reply<@Nullable LeaseTime> unmetered) {
-        Reply<@Nullable LeaseTime> reply = guard.meter().other(caller).until(unmetered, (call, _) -> call.end());
-        Action action = new Action.RenewLease(id);
-        guard.runOnLease(caller, action, reply, requests -> requests.lease(id, true, () -> guard.checkOnLease(caller, action), reply));
-    }
+    /// What [SharedRenewals], which takes the renewals of all protocols, needs of this member.
+    SharedRenewals.LocalLeases local(Requests member) {
+        return new SharedRenewals.LocalLeases() {
+            @Override
+            public long leader() {
+                return member.leader();
+            }
 
-    /// Serves a renewal of [SharedRenewals]. A refused one will arrive again as a call of its own, so it is neither counted nor audited.
-    void renewShared(RenewalCodec.Renewal renewal, LongConsumer seconds) {
-        if (guard.isJoining() || guard.checkOnLease(renewal.caller(), new Action.RenewLease(renewal.lease())) != null) {
-            seconds.accept(SharedRenewals.UNANSWERED);
-            return;
-        }
-        renew(renewal.caller(), renewal.lease(), result -> seconds.accept(switch (result) {
-            case Result.Ok<?>(LeaseTime time) -> time.grantedSeconds();
-            case Result.Ok<?> _ -> 0;
-            case Result.Failed<?> _ -> SharedRenewals.UNANSWERED;
-        }));
+            @Override
+            public boolean expectsLeader() {
+                return member.expectsLeader();
+            }
+
+            @Override
+            public boolean isServing() {
+                return member.notServingReason() == null;
+            }
+
+            @Override
+            public boolean refuses(Caller caller, long lease) {
+                return guard.isJoining() || guard.checkOnLease(caller, new Action.RenewLease(lease)) != null;
+            }
+
+            @Override
+            public void renew(Caller caller, long lease, Reply<@Nullable LeaseTime> unmetered) {
+                Reply<@Nullable LeaseTime> reply = guard.meter().other(caller).until(unmetered, (call, _) -> call.end());
+                Action action = new Action.RenewLease(lease);
+                guard.runOnLease(caller, action, reply,
+                        requests -> requests.lease(lease, true, () -> guard.checkOnLease(caller, action), reply));
+            }
+        };
     }
 
     /// Answers with null if the lease does not exist.

@@ -18,16 +18,32 @@ import org.jspecify.annotations.Nullable;
 ///     request  = 1 (caller lease(8 bytes))*
 ///     caller   = 0                               that of the previous renewal
 ///              | 1 address credential agent      as in a forwarded call's headers, each after its length (2 bytes)
-///     response = seconds(8 bytes)*               for each renewal
+///     response = seconds(8 bytes)*               for each renewal: its time to live, 0 for no such lease, or below 0 for a refusal
 @NullMarked
 final class RenewalCodec {
     static final int COUNT_MAX = 512;
+    static final long REFUSED = -1;
+    /// The lease is overdue, but the CORRUPT alarm prevents its expiry. Release 0.6.0 reads this as [#REFUSED].
+    static final long CORRUPT = -2;
     private static final int KIND = 1;
+    private static final int USER_LENGTH_PER_WEIGHT = 256;
+    /// No user has a longer name, but a certificate may. Such a caller is sent without it.
+    private static final int USER_LENGTH_MAX = 4 << 10;
     private static final Caller PEER = Caller.of(null, ListenerRole.PEERS);
 
-    record Renewal(Caller caller, long lease) {}
+    record Renewal(Caller caller, long lease) {
+        /// How many of a batch's [#COUNT_MAX] places the renewal takes. That keeps a batch far below the size of a frame.
+        int weight() {
+            return 1 + userLength(caller) / USER_LENGTH_PER_WEIGHT;
+        }
+    }
 
     private RenewalCodec() {}
+
+    private static int userLength(Caller caller) {
+        String user = caller.user();
+        return user == null ? 0 : user.length();
+    }
 
     static byte[] encode(List<Renewal> renewals) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
@@ -40,7 +56,8 @@ final class RenewalCodec {
                 if (isOther) {
                     previous = renewal.caller;
                     out.writeUTF(previous.address());
-                    out.writeUTF(ForwardedCredential.encode(previous.credential()));
+                    out.writeUTF(
+                            ForwardedCredential.encode(userLength(previous) > USER_LENGTH_MAX ? Credential.ABSENT : previous.credential()));
                     out.writeUTF(previous.agent());
                 }
                 out.writeLong(renewal.lease);

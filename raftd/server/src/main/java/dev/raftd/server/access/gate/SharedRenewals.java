@@ -1,68 +1,130 @@
 package dev.raftd.server.access.gate;
 
+import dev.raftd.api.ErrorCode;
 import dev.raftd.server.access.gate.RenewalCodec.Renewal;
+import dev.raftd.server.base.reply.Failure;
+import dev.raftd.server.base.reply.Reply;
+import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.replica.host.WakeUpBatch;
+import dev.raftd.server.replica.lease.LeaseClock.LeaseTime;
+import dev.raftd.server.replica.pending.KeyWriteReply;
 import dev.raftd.server.replica.requests.PeerCalls;
-import java.util.ArrayDeque;
+import dev.raftd.server.store.kv.StoreRefusal;
+import dev.raftd.server.store.kv.WriteResult;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Queue;
+import java.util.SequencedSet;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// Sends the lease renewals of a follower's clients to the leader in batches, as [PeerCalls]. Thread-safe.
+/// Takes the lease renewals of this member's clients to the leader. A follower sends them in batches, as [PeerCalls]. Thread-safe.
 ///
-/// A batch reports only successes. After a refusal, a lost message or a change of the leader, the renewal is [#UNANSWERED], and its
-/// protocol passes it to the [Forwarder], which has the errors and the retries. A renewal is safe to repeat.
+/// 1. A renewal is safe to repeat, so it is retried until the timeout if a message is lost or the leader changes.
+/// 2. A repetition does not replace the earlier attempt: the first response counts. So a slow link needs no longer timeout.
+/// 3. A batch does not carry the reason for a refusal. This member finds it by trying the renewal itself, which renews nothing unless it
+///    has become the leader.
+///
+/// The protocols limit the number of unanswered renewals.
 @NullMarked
 public final class SharedRenewals {
-    /// In the place of a lease's time to live.
-    public static final long UNANSWERED = -1;
-    /// A batch waits for its response for this long per second of the shortest lease, so that the other way still has time.
-    static final int TIMEOUT_TICKS_PER_SECOND = 2;
-    /// How long a leader that has not served a batch gets no further ones.
-    static final int PAUSE_TICKS = 50;
-    static final int QUEUED_MAX = 4 * RenewalCodec.COUNT_MAX;
-    /// With more, the batches would be smaller. With one, a renewal that waits for a commit would delay all others.
+    private static final int TICK_MILLIS = 100;
+    /// Unanswered batches per tick. With more, the batches would be smaller. With one, a renewal that waits for a commit would delay all
+    /// others.
     private static final int BATCHES_MAX = 2;
-    /// Keeps a batch far below the size of a frame.
-    private static final int USER_LENGTH_MAX = 256;
+    /// Only the leader can find this refusal, because only it knows that the lease is overdue.
+    private static final Failure CORRUPT = KeyWriteReply.failure(new WriteResult.WriteRefused(0, StoreRefusal.CORRUPT));
 
-    private record Waiting(Renewal renewal, LongConsumer seconds) {}
+    /// This member's side.
+    interface LocalLeases {
+        /// The known leader, 0 for none.
+        long leader();
+
+        boolean expectsLeader();
+
+        /// False, for example, while this member stops.
+        boolean isServing();
+
+        /// Whether [#renew] would refuse the caller. Reports nothing.
+        boolean refuses(Caller caller, long lease);
+
+        /// Fails with `leader_changed` on a follower, unless it finds another reason.
+        void renew(Caller caller, long lease, Reply<@Nullable LeaseTime> reply);
+    }
+
+    /// A renewal of one of this member's clients.
+    private final class PendingRenewal {
+        final Renewal renewal;
+        final long startTick = ticks;
+        /// Null once the renewal is answered or cancelled.
+        final AtomicReference<@Nullable Reply<@Nullable LeaseTime>> reply;
+        /// Guarded by the outer object, like the fields below.
+        long nextAttemptTick;
+        long askedLeader;
+        int repetitions;
+
+        PendingRenewal(Renewal renewal, Reply<@Nullable LeaseTime> reply) {
+            this.renewal = renewal;
+            this.reply = new AtomicReference<>(reply);
+        }
+
+        boolean isOver() {
+            return reply.get() == null;
+        }
+
+        boolean hasTime() {
+            return ticks - startTick < timeoutTicks;
+        }
+
+        void answer(Result<@Nullable LeaseTime> result) {
+            Reply<@Nullable LeaseTime> first = reply.getAndSet(null);
+            if (first != null) {
+                first.answer(result);
+            }
+        }
+    }
 
     private final class Batch {
-        final long leader = leaders.getAsLong();
         final long sentTick = ticks;
-        final List<Waiting> renewals = new ArrayList<>();
+        final long leader;
+        final List<PendingRenewal> renewals = new ArrayList<>();
         volatile Runnable forget = () -> {};
+
+        Batch(long leader) {
+            this.leader = leader;
+        }
     }
 
     private final long self;
+    private final long repeatTicks;
     private final long timeoutTicks;
-    private final LongSupplier leaders;
     private final PeerCalls peers;
-    /// Guarded by this, like the fields below.
-    private final Queue<Waiting> queued = new ArrayDeque<>();
-    private final List<Batch> sent = new ArrayList<>();
-    private long ticks;
-    private long pausedLeader;
-    private long pauseEndTick;
+    private final LocalLeases local;
+    /// The renewals that wait for the leader or for their next attempt. Guarded by this, like the fields below.
+    private final Set<PendingRenewal> waiting = new LinkedHashSet<>();
+    /// Those of them that the next batch takes.
+    private final SequencedSet<PendingRenewal> queued = new LinkedHashSet<>();
+    private final Set<Batch> sent = new LinkedHashSet<>();
+    private int batchesOfTick;
+    private volatile long ticks;
 
-    /// @param local renews a lease on this member, and reports its result like [#renew]
-    SharedRenewals(long self, long leaseSecondsMin, LongSupplier leaders, PeerCalls peers, BiConsumer<Renewal, LongConsumer> local) {
+    SharedRenewals(long self, long leaseSecondsMin, long timeoutMillis, PeerCalls peers, LocalLeases local) {
         this.self = self;
-        timeoutTicks = TIMEOUT_TICKS_PER_SECOND * leaseSecondsMin;
-        this.leaders = leaders;
+        // even the shortest lease survives a lost message
+        repeatTicks = leaseSecondsMin * 1_000 / 2 / TICK_MILLIS;
+        timeoutTicks = Math.ceilDiv(timeoutMillis, TICK_MILLIS);
         this.peers = peers;
+        this.local = local;
         peers.serve((request, respond) -> serve(RenewalCodec.decode(request), local, respond));
     }
 
-    private static void serve(List<Renewal> renewals, BiConsumer<Renewal, LongConsumer> local, Consumer<byte[]> respond) {
+    // the leader's side
+
+    private static void serve(List<Renewal> renewals, LocalLeases local, Consumer<byte[]> respond) {
         long[] results = new long[renewals.size()];
         AtomicInteger left = new AtomicInteger(results.length + 1);
         Runnable ended = () -> {
@@ -72,93 +134,169 @@ public final class SharedRenewals {
         };
         for (int i = 0; i < results.length; i++) {
             int at = i;
-            local.accept(renewals.get(i), seconds -> {
-                results[at] = seconds;
+            Renewal renewal = renewals.get(i);
+            // the follower counts and audits the refusal
+            if (local.refuses(renewal.caller(), renewal.lease())) {
+                results[at] = RenewalCodec.REFUSED;
                 ended.run();
-            });
+            } else {
+                local.renew(renewal.caller(), renewal.lease(), result -> {
+                    results[at] = seconds(result);
+                    ended.run();
+                });
+            }
         }
         ended.run();
     }
 
-    /// @param seconds receives, once and on any thread, the granted time to live; 0 if the lease does not exist; or [#UNANSWERED]
-    /// @return false if the renewal cannot join a batch, for example because this member leads
-    public boolean renew(Caller caller, long lease, LongConsumer seconds) {
-        String user = caller.user();
-        long leader = leaders.getAsLong();
-        if (caller.isForwarded() || (user != null && user.length() > USER_LENGTH_MAX) || peers.isBusy(leader)) {
-            return false;
-        }
-        boolean isFirst;
-        synchronized (this) {
-            if (!takesBatches(leader) || queued.size() >= QUEUED_MAX) {
-                return false;
-            }
-            isFirst = queued.isEmpty();
-            queued.add(new Waiting(new Renewal(caller, lease), seconds));
-        }
-        if (isFirst) {
-            WakeUpBatch.atEnd(this::sendQueued);
-        }
-        return true;
+    private static long seconds(Result<@Nullable LeaseTime> result) {
+        return switch (result) {
+            case Result.Ok<?>(LeaseTime time) -> time.grantedSeconds();
+            case Result.Ok<?> _ -> 0;
+            case Result.Failed<?>(Failure failure) -> failure.equals(CORRUPT) ? RenewalCodec.CORRUPT : RenewalCodec.REFUSED;
+        };
     }
 
-    private synchronized boolean takesBatches(long leader) {
-        return leader != 0 && leader != self && (leader != pausedLeader || ticks >= pauseEndTick);
+    // the client's side
+
+    /// @param reply receives null if the lease does not exist
+    /// @return a task that cancels the renewal, which then gets no answer
+    public Runnable renew(Caller caller, long lease, Reply<@Nullable LeaseTime> reply) {
+        PendingRenewal pending = new PendingRenewal(new Renewal(caller, lease), reply);
+        if (attempt(pending)) {
+            WakeUpBatch.atEnd(this::sendQueued);
+        }
+        return () -> pending.reply.set(null);
+    }
+
+    /// @return whether the renewal is the first one of the next batch
+    private boolean attempt(PendingRenewal pending) {
+        long leader = local.leader();
+        // a follower of release 0.6.0 forwards some renewals as calls of their own
+        if (leader == self || pending.renewal.caller().isForwarded() || !local.expectsLeader()) {
+            tryHere(pending);
+            return false;
+        }
+        synchronized (this) {
+            awaitNextTick(pending);
+            return queued.add(pending) && queued.size() == 1;
+        }
+    }
+
+    private synchronized void awaitNextTick(PendingRenewal pending) {
+        pending.nextAttemptTick = ticks;
+        waiting.add(pending);
+    }
+
+    private void tryHere(PendingRenewal pending) {
+        local.renew(pending.renewal.caller(), pending.renewal.lease(), result -> {
+            boolean mayPass = result instanceof Result.Failed<?>(Failure failure)
+                    && (failure.code() == ErrorCode.LEADER_CHANGED || failure.code() == ErrorCode.OVERLOADED);
+            if (mayPass && pending.hasTime() && !pending.renewal.caller().isForwarded()) {
+                awaitNextTick(pending);
+            } else {
+                pending.answer(result);
+            }
+        });
     }
 
     private void sendQueued() {
         for (Batch next = nextBatch(); next != null; next = nextBatch()) {
             Batch batch = next;
-            if (takesBatches(batch.leader)) {
-                byte[] request = RenewalCodec.encode(batch.renewals.stream().map(Waiting::renewal).toList());
-                batch.forget = peers.call(batch.leader, request, response -> {
-                    end(batch, RenewalCodec.decodeSeconds(response, batch.renewals.size()));
-                    sendQueued();
-                });
-            } else {
-                end(batch, null);
-            }
+            byte[] request = RenewalCodec.encode(batch.renewals.stream().map(pending -> pending.renewal).toList());
+            batch.forget = peers.call(batch.leader, request, response -> {
+                answered(batch, RenewalCodec.decodeSeconds(response, batch.renewals.size()));
+                sendQueued();
+            });
         }
     }
 
     private synchronized @Nullable Batch nextBatch() {
-        if (queued.isEmpty() || sent.size() >= BATCHES_MAX) {
+        long leader = local.leader();
+        if (queued.isEmpty() || batchesOfTick >= BATCHES_MAX || leader == 0 || leader == self) {
             return null;
         }
-        Batch batch = new Batch();
-        while (!queued.isEmpty() && batch.renewals.size() < RenewalCodec.COUNT_MAX) {
-            batch.renewals.add(queued.remove());
+        Batch batch = new Batch(leader);
+        for (int room = RenewalCodec.COUNT_MAX; room > 0 && !queued.isEmpty();) {
+            PendingRenewal pending = queued.removeFirst();
+            // the interval doubles, so that a leader that stalls does not drown in repetitions
+            pending.repetitions = pending.askedLeader == leader ? pending.repetitions + 1 : 0;
+            pending.nextAttemptTick = ticks + (repeatTicks << pending.repetitions);
+            pending.askedLeader = leader;
+            batch.renewals.add(pending);
+            room -= pending.renewal.weight();
         }
         sent.add(batch);
+        batchesOfTick++;
         return batch;
     }
 
     /// @param seconds null if the leader has not served the batch
-    private void end(Batch batch, long @Nullable [] seconds) {
+    private void answered(Batch batch, long @Nullable [] seconds) {
+        boolean[] wasWaiting = new boolean[batch.renewals.size()];
         synchronized (this) {
-            if (!sent.remove(batch)) {
-                return;
-            }
-            if (seconds == null && takesBatches(batch.leader)) {
-                pausedLeader = batch.leader;
-                pauseEndTick = ticks + PAUSE_TICKS;
+            sent.remove(batch);
+            batchesOfTick -= batch.sentTick == ticks ? 1 : 0;
+            for (int i = 0; i < wasWaiting.length; i++) {
+                wasWaiting[i] = stopWaiting(batch.renewals.get(i));
             }
         }
-        batch.forget.run();
-        for (int i = 0; i < batch.renewals.size(); i++) {
-            batch.renewals.get(i).seconds.accept(seconds == null || seconds[i] < 0 ? UNANSWERED : seconds[i]);
+        for (int i = 0; i < wasWaiting.length; i++) {
+            PendingRenewal pending = batch.renewals.get(i);
+            long granted = seconds == null ? RenewalCodec.REFUSED : seconds[i];
+            if (granted >= 0) {
+                pending.answer(new Result.Ok<>(granted == 0 ? null : time(pending, granted)));
+            } else if (granted == RenewalCodec.CORRUPT) {
+                pending.answer(new Result.Failed<>(CORRUPT));
+            } else if (wasWaiting[i] && !pending.isOver()) {
+                tryHere(pending);
+            }
         }
+    }
+
+    private synchronized boolean stopWaiting(PendingRenewal pending) {
+        pending.askedLeader = 0;
+        queued.remove(pending);
+        return waiting.remove(pending);
+    }
+
+    /// The lease's time has started after the renewal arrived here, so at least this much is left.
+    private LeaseTime time(PendingRenewal pending, long grantedSeconds) {
+        long elapsedSeconds = Math.ceilDiv((ticks - pending.startTick + 1) * TICK_MILLIS, 1_000);
+        return new LeaseTime(pending.renewal.lease(), grantedSeconds, Math.max(0, grantedSeconds - elapsedSeconds));
     }
 
     /// Must be called every 100 ms.
     void tick() {
-        List<Batch> lost;
-        synchronized (this) {
-            ticks++;
-            long leader = leaders.getAsLong();
-            lost = sent.stream().filter(batch -> batch.leader != leader || ticks - batch.sentTick >= timeoutTicks).toList();
+        for (PendingRenewal pending : advance()) {
+            if (!local.isServing()) {
+                tryHere(pending);
+            } else if (pending.hasTime()) {
+                var _ = attempt(pending);
+            } else {
+                pending.answer(new Result.Failed<>(Failure.notApplied(ErrorCode.LEADER_UNREACHABLE,
+                        "the leader has not confirmed the renewal within " + timeoutTicks * TICK_MILLIS + " ms")));
+            }
         }
-        lost.forEach(batch -> end(batch, null));
         sendQueued();
+    }
+
+    /// Returns the renewals that need another attempt or have run out of time. They no longer wait.
+    private synchronized List<PendingRenewal> advance() {
+        ticks++;
+        batchesOfTick = 0;
+        waiting.removeIf(PendingRenewal::isOver);
+        queued.clear();
+        List<Batch> needless = sent.stream().filter(batch -> batch.renewals.stream().allMatch(PendingRenewal::isOver)).toList();
+        for (Batch batch : needless) {
+            sent.remove(batch);
+            batch.forget.run();
+        }
+        long leader = local.leader();
+        List<PendingRenewal> due = waiting.stream()
+                .filter(pending -> pending.nextAttemptTick <= ticks || !pending.hasTime() || (leader != 0 && leader != pending.askedLeader))
+                .toList();
+        due.forEach(waiting::remove);
+        return due;
     }
 }

@@ -6,7 +6,7 @@
 ///     rest | admin | etcd ─> Gate ─> KeyGate, LeaseGate, MemberGate, WatchGate, MaintenanceGate, InspectionGate, AuthGate
 ///                              │        └─> Guard ─> Policy, Auditor
 ///                              ├─> Admission ─> Tokens, Passwords
-///                              ├─> SharedRenewals ─> the stream to the leader, with the callers
+///                              ├─> SharedRenewals ─> LeaseGate on the leader; else the stream to the leader, with the callers
 ///                              └─> Forwarder ─> the leader's peer port, with the caller
 ///
 /// 1. Every route and gRPC method declares an [Access], which is checked before its handler runs.

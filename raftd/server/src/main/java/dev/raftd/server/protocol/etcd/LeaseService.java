@@ -5,8 +5,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import dev.raftd.server.access.gate.Access;
 import dev.raftd.server.access.gate.Gate;
-import dev.raftd.server.access.gate.SharedRenewals;
 import dev.raftd.server.protocol.grpc.GrpcCall;
+import dev.raftd.server.protocol.grpc.GrpcHandler;
 import dev.raftd.server.protocol.grpc.GrpcMethod;
 import dev.raftd.server.protocol.grpc.GrpcRoute;
 import dev.raftd.server.store.kv.Lease;
@@ -33,8 +33,7 @@ final class LeaseService {
                 "/etcdserverpb.Lease/LeaseRevoke",
                 new GrpcRoute(Access.KEYS, GrpcMethod.unary(EtcdApi.LeaseRevokeRequest.parser(), this::revoke)),
                 "/etcdserverpb.Lease/LeaseKeepAlive",
-                new GrpcRoute(Access.KEYS, new GrpcMethod.EachAtLeader<>(EtcdApi.LeaseKeepAliveRequest.parser(), this::keepAlive,
-                        () -> headers.rewriter(headers.now()), this::keepAliveInBatch)),
+                new GrpcRoute(Access.KEYS, new GrpcMethod.EachRequest(KeepAlive::new)),
                 "/etcdserverpb.Lease/LeaseTimeToLive",
                 new GrpcRoute(Access.IDENTITY,
                         new GrpcMethod.AtLeader(GrpcMethod.unary(EtcdApi.LeaseTimeToLiveRequest.parser(), this::timeToLive),
@@ -56,32 +55,27 @@ final class LeaseService {
                         .build())));
     }
 
-    /// For a lease that does not exist, the response has a TTL of 0, as in etcd.
-    private void keepAlive(EtcdApi.LeaseKeepAliveRequest request, GrpcCall call) {
-        // create the header before the renewal, so that a lease is never confirmed at a revision in which it was already revoked
-        EtcdApi.ResponseHeader header = headers.now();
-        gate.leases().renew(call.caller(), request.getID(),
-                CallReply.of(call, time -> call.respond(renewed(header, request.getID(), time == null ? 0 : time.grantedSeconds()))));
-    }
+    /// One renewal. For a lease that does not exist, the response has a TTL of 0, as in etcd.
+    private final class KeepAlive implements GrpcHandler {
+        private final GrpcCall call;
+        private Runnable cancel = () -> {};
 
-    private static EtcdApi.LeaseKeepAliveResponse renewed(EtcdApi.ResponseHeader header, long id, long seconds) {
-        return EtcdApi.LeaseKeepAliveResponse.newBuilder().setHeader(header).setID(id).setTTL(seconds).build();
-    }
-
-    private void keepAliveInBatch(byte[] request, GrpcCall call, Runnable otherwise) {
-        long id;
-        try {
-            id = KEEP_ALIVE.parseFrom(request).getID();
-        } catch (InvalidProtocolBufferException e) {
-            // the leader reports it
-            otherwise.run();
-            return;
+        KeepAlive(GrpcCall call) {
+            this.call = call;
         }
-        EtcdApi.ResponseHeader header = headers.now();
-        boolean isShared = gate.renewals().renew(call.caller(), id, seconds -> call
-                .execute(seconds == SharedRenewals.UNANSWERED ? otherwise : () -> call.respond(renewed(header, id, seconds))));
-        if (!isShared) {
-            otherwise.run();
+
+        @Override
+        public void message(byte[] request) throws InvalidProtocolBufferException {
+            long id = KEEP_ALIVE.parseFrom(request).getID();
+            // create the header before the renewal, so that a lease is never confirmed at a revision in which it was already revoked
+            EtcdApi.ResponseHeader header = headers.now();
+            cancel = gate.renewals().renew(call.caller(), id, CallReply.of(call, time -> call.respond(EtcdApi.LeaseKeepAliveResponse
+                    .newBuilder().setHeader(header).setID(id).setTTL(time == null ? 0 : time.grantedSeconds()).build())));
+        }
+
+        @Override
+        public void cancelled() {
+            cancel.run();
         }
     }
 

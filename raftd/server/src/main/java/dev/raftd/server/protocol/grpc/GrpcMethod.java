@@ -21,25 +21,11 @@ public interface GrpcMethod {
     /// Starts a call. Called on the call's event loop.
     GrpcHandler open(GrpcCall call);
 
-    /// A cheaper way to the leader than a forwarded call.
-    @FunctionalInterface
-    interface Shortcut {
-        Shortcut NONE = (_, _, otherwise) -> otherwise.run();
-
-        /// Either ends the call, or runs `otherwise` on its event loop.
-        void serve(byte[] request, GrpcCall call, Runnable otherwise);
-    }
-
     /// A unary method that only the leader can serve. Other members forward its calls.
     ///
     /// @param rewriter   called before a request is forwarded; the returned function rewrites the leader's encoded response
     /// @param repeatable whether a call is safe to retry even if the leader has already served it
-    record AtLeader(GrpcMethod local, Supplier<UnaryOperator<byte[]>> rewriter, boolean repeatable,
-            Shortcut shortcut) implements GrpcMethod {
-        public AtLeader(GrpcMethod local, Supplier<UnaryOperator<byte[]>> rewriter, boolean repeatable) {
-            this(local, rewriter, repeatable, Shortcut.NONE);
-        }
-
+    record AtLeader(GrpcMethod local, Supplier<UnaryOperator<byte[]>> rewriter, boolean repeatable) implements GrpcMethod {
         /// A method that is not safe to retry.
         public AtLeader(GrpcMethod local, Supplier<UnaryOperator<byte[]>> rewriter) {
             this(local, rewriter, false);
@@ -51,15 +37,13 @@ public interface GrpcMethod {
         }
     }
 
-    /// A streaming method that answers each request individually, and that only the leader can serve. Other members forward each request.
+    /// A streaming method that answers each request individually. The peer port serves it, for followers of release 0.6.0.
     ///
-    /// @param handler  answers one request and ends the call passed to it; must be safe to repeat
-    /// @param rewriter see [AtLeader]
-    record EachAtLeader<T extends Message>(Parser<T> parser, BiConsumer<T, GrpcCall> handler, Supplier<UnaryOperator<byte[]>> rewriter,
-            Shortcut shortcut) implements GrpcMethod {
+    /// @param each is opened for one request, and ends the call passed to it
+    record EachRequest(GrpcMethod each) implements GrpcMethod {
         @Override
         public GrpcHandler open(GrpcCall call) {
-            return unary(parser, handler).open(call);
+            return each.open(call);
         }
     }
 

@@ -22,6 +22,6 @@ public record GrpcRoute(Access access, GrpcMethod method, Predicate<GrpcCall> re
         while (inner instanceof GrpcMethod.Intercepted intercepted) {
             inner = intercepted.delegate();
         }
-        return inner instanceof GrpcMethod.AtLeader || inner instanceof GrpcMethod.EachAtLeader;
+        return inner instanceof GrpcMethod.AtLeader || inner instanceof GrpcMethod.EachRequest;
     }
 }

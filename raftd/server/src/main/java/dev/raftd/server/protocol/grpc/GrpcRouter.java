@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The gRPC methods of the client port by path, such as `/etcdserverpb.KV/Put`. Immutable.
 final class GrpcRouter {
-    /// Well below the limits on waiting reads and on forwarded calls, so that these requests wait here instead of being refused there.
+    /// Well below the limit on waiting reads, so that these requests wait here instead of being refused there.
     private static final int SPLIT_REQUESTS_MAX = 2_048;
 
     private final Map<String, GrpcRoute> methods;
@@ -38,10 +38,7 @@ final class GrpcRouter {
         return switch (method) {
             case GrpcMethod.Intercepted m -> new GrpcMethod.Intercepted(routed(path, m.delegate(), splitRequests), m.interceptor());
             case GrpcMethod.AtLeader m -> GrpcMethod.oneRequest(call -> new LeaderCall(gate.forwarder(), path, m, call));
-            case GrpcMethod.EachAtLeader<?> m -> {
-                GrpcMethod each = routed(path, new GrpcMethod.AtLeader(m, m.rewriter(), true, m.shortcut()), splitRequests);
-                yield call -> new RequestSplitter(call, each, splitRequests);
-            }
+            case GrpcMethod.EachRequest m -> call -> new RequestSplitter(call, m, splitRequests);
             default -> method;
         };
     }

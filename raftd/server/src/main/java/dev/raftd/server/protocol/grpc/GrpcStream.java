@@ -115,7 +115,7 @@ final class GrpcStream implements GrpcCall, GrpcRequests.Receiver {
     private void open(GrpcMethod method) {
         GrpcHandler opened = method.open(this);
         handler = opened;
-        // a member forwards each lease renewal as a short call
+        // a member of release 0.6.0 forwards a lease renewal as a short call
         if (ended || opened.isUnary() || caller.isForwarded()) {
             return;
         }

@@ -55,19 +55,12 @@ final class LeaderCall extends ForwardingCall implements GrpcHandler, Forwarder.
         if (framed == null) {
             call.end(GrpcMethod.MISSING_REQUEST);
         } else {
-            method.shortcut().serve(Arrays.copyOfRange(framed, PREFIX_BYTES, framed.length), call, this::forwardUnlessCancelled);
-        }
-    }
-
-    private void forwardUnlessCancelled() {
-        if (framed != null) {
             forward = forwarder.atLeader(caller(), ForwardingClient.PeerRequest.grpc(path, framed), method.repeatable(), call, this);
         }
     }
 
     @Override
     public void cancelled() {
-        framed = null;
         if (forward != null) {
             forward.cancel();
         }

@@ -22,6 +22,7 @@ import dev.raftd.server.protocol.http.LeaderProxy;
 import dev.raftd.server.replica.lease.LeaseClock.LeaseTime;
 import dev.raftd.server.replica.pending.CommandResult;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Lease operations: grant, list, show, keep alive, revoke. Requests that return the remaining TTL are forwarded to the leader.
@@ -58,32 +59,30 @@ final class LeaseEndpoint {
     }
 
     void show(ClientRequest request, Exchange exchange) throws BadRequestException {
-        respondWithTtl(request, exchange, false);
-    }
-
-    void keepAlive(ClientRequest request, Exchange exchange) throws BadRequestException {
-        respondWithTtl(request, exchange, true);
-    }
-
-    private void respondWithTtl(ClientRequest request, Exchange exchange, boolean renew) throws BadRequestException {
         request.query();
         long id = id(request);
-        Reply<@Nullable LeaseTime> reply = exchange.reply((LeaseTime time) -> {
+        Reply<@Nullable LeaseTime> reply = ifFound(id, exchange,
+                time -> gate.leases().keys(exchange.caller(), id, exchange.reply(keys -> exchange.respond(JsonBodies.MEDIA_TYPE,
+                        keys.body((revision, all, out) -> leaseWriter.writeValue(out, response(time, all)))))));
+        LeaderProxy.atLeaderWithRetry(gate, request, exchange, () -> gate.leases().timeToLive(exchange.caller(), id, reply));
+    }
+
+    /// The response has no keys, so that a renewal never fails for lack of memory.
+    void keepAlive(ClientRequest request, Exchange exchange) throws BadRequestException {
+        request.query();
+        long id = id(request);
+        var _ = gate.renewals().renew(exchange.caller(), id,
+                ifFound(id, exchange, time -> exchange.json(leaseWriter, response(time, List.of()))));
+    }
+
+    private static Reply<@Nullable LeaseTime> ifFound(long id, Exchange exchange, Consumer<LeaseTime> respond) {
+        return exchange.reply((LeaseTime time) -> {
             if (time == null) {
                 exchange.problem(ErrorCode.LEASE_NOT_FOUND, "lease " + LeaseIds.text(id) + " does not exist or has expired");
-                return;
-            }
-            if (renew) {
-                // without the keys, a renewal never fails for lack of memory
-                exchange.json(leaseWriter, response(time, List.of()));
             } else {
-                gate.leases().keys(exchange.caller(), id, exchange.reply(keys -> exchange.respond(JsonBodies.MEDIA_TYPE,
-                        keys.body((revision, all, out) -> leaseWriter.writeValue(out, response(time, all))))));
+                respond.accept(time);
             }
         });
-        LeaderProxy.atLeaderWithRetry(gate, request, exchange, renew
-                ? () -> gate.leases().renew(exchange.caller(), id, reply)
-                : () -> gate.leases().timeToLive(exchange.caller(), id, reply));
     }
 
     private static LeaseResponse response(LeaseTime time, List<Bytes> keys) {

@@ -42,6 +42,7 @@ public final class RestRoutes {
                 Route.post(Paths.LEASES, "lease_grant", Access.IDENTITY, true, leases::grant),
                 Route.delete(LEASE, "lease_revoke", Access.KEYS, leases::revoke),
                 forwarded(Route.get(LEASE, "lease", Access.KEYS, leases::show)),
+                // only a follower of release 0.6.0 forwards it
                 forwarded(Route.post(LEASE + "/" + Paths.KEEP_ALIVE, "lease_keep_alive", Access.KEYS, false, leases::keepAlive)),
                 Route.get(Paths.LIMITS, "limits", Access.ROOT, clientLimits::list),
                 // only a follower of release 0.6.0 forwards it

@@ -12,7 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
 
 /// Small calls between members, which travel with the Raft messages but never reach the core. Thread-safe; never blocks.
@@ -27,21 +26,14 @@ public final class PeerCalls {
     private final long self;
     private final long incarnation;
     private final Consumer<Message> transport;
-    private final LongPredicate busyLinks;
     private final AtomicLong lastNumber = new AtomicLong();
     private final Map<Long, Consumer<byte[]>> waiting = new ConcurrentHashMap<>();
     private volatile BiConsumer<byte[], Consumer<byte[]>> handler = (_, respond) -> respond.accept(new byte[0]);
 
-    public PeerCalls(long self, long incarnation, Consumer<Message> transport, LongPredicate busyLinks) {
+    public PeerCalls(long self, long incarnation, Consumer<Message> transport) {
         this.self = self;
         this.incarnation = incarnation;
         this.transport = transport;
-        this.busyLinks = busyLinks;
-    }
-
-    /// Whether a call to this member would be dropped, or wait behind many entries.
-    public boolean isBusy(long member) {
-        return busyLinks.test(member);
     }
 
     /// @param next receives each request, and where its response goes; it runs on the transport's thread, which it must not block

@@ -2,12 +2,19 @@ package dev.raftd.server.access.gate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.ErrorCode;
 import dev.raftd.raftpb.Message;
-import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.access.gate.RenewalCodec.Renewal;
+import dev.raftd.server.base.reply.Failure;
+import dev.raftd.server.base.reply.Reply;
+import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.network.net.ListenerRole;
 import dev.raftd.server.replica.host.WakeUpBatch;
+import dev.raftd.server.replica.lease.LeaseClock.LeaseTime;
+import dev.raftd.server.replica.pending.KeyWriteReply;
 import dev.raftd.server.replica.requests.PeerCalls;
+import dev.raftd.server.store.kv.StoreRefusal;
+import dev.raftd.server.store.kv.WriteResult;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,35 +22,90 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Member 2 renews leases at member 1, where a lease has ten times its id as its time to live.
 final class SharedRenewalsTest {
-    private static final int LEASE_SECONDS_MIN = 3;
-    private static final long REFUSED_LEASE = 13;
+    private static final int REPEAT_TICKS = 10;
+    private static final int TIMEOUT_TICKS = 100;
+    private static final long DENIED_LEASE = 13;
     private static final Caller ALICE = caller("10.0.0.1:4000", new Credential.VerifiedUser("älice", Credential.Proof.LOGIN, 7));
     private static final Caller GUEST = caller("10.0.0.2:4000", Credential.ABSENT);
 
     private final Queue<Message> wire = new ArrayDeque<>();
-    private boolean isBusy;
-    private final PeerCalls leaderCalls = new PeerCalls(1, 100, wire::add, _ -> isBusy);
-    private final PeerCalls followerCalls = new PeerCalls(2, 200, wire::add, _ -> isBusy);
-    private final List<Renewal> served = new ArrayList<>();
-    private final List<Long> results = new ArrayList<>();
+    private final FakeMember atLeader = new FakeMember(1);
+    private final FakeMember follower = new FakeMember(2);
+    /// The granted seconds, or an error code.
+    private final List<Object> results = new ArrayList<>();
     private long leader = 1;
-    private final SharedRenewals atLeader = new SharedRenewals(1, LEASE_SECONDS_MIN, () -> leader, leaderCalls, (renewal, seconds) -> {
-        served.add(renewal);
-        seconds.accept(renewal.lease() == REFUSED_LEASE ? SharedRenewals.UNANSWERED : 10 * renewal.lease());
-    });
-    private final SharedRenewals follower = new SharedRenewals(2, LEASE_SECONDS_MIN, () -> leader, followerCalls,
-            (_, seconds) -> seconds.accept(SharedRenewals.UNANSWERED));
+    private boolean expectsLeader = true;
+
+    private final class FakeMember implements SharedRenewals.LocalLeases {
+        final long id;
+        final PeerCalls calls;
+        final SharedRenewals renewals;
+        final List<Renewal> served = new ArrayList<>();
+        @Nullable
+        Failure failure;
+
+        FakeMember(long id) {
+            this.id = id;
+            calls = new PeerCalls(id, 100 * id, wire::add);
+            renewals = new SharedRenewals(id, 2, 100 * TIMEOUT_TICKS, calls, this);
+        }
+
+        @Override
+        public long leader() {
+            return leader;
+        }
+
+        @Override
+        public boolean expectsLeader() {
+            return expectsLeader;
+        }
+
+        @Override
+        public boolean isServing() {
+            return failure == null;
+        }
+
+        @Override
+        public boolean refuses(Caller caller, long lease) {
+            return lease == DENIED_LEASE;
+        }
+
+        @Override
+        public void renew(Caller caller, long lease, Reply<@Nullable LeaseTime> reply) {
+            served.add(new Renewal(caller, lease));
+            if (failure != null) {
+                reply.failed(failure);
+            } else if (refuses(caller, lease) || leader != id) {
+                reply.failed(failure(refuses(caller, lease) ? ErrorCode.PERMISSION_DENIED : ErrorCode.LEADER_CHANGED));
+            } else {
+                reply.ok(lease == 0 ? null : new LeaseTime(lease, 10 * lease, 0));
+            }
+        }
+    }
+
+    private static Failure failure(ErrorCode code) {
+        return Failure.notApplied(code, "refused");
+    }
 
     private static Caller caller(String address, Credential credential) {
         return new Caller(address, ListenerRole.CLIENTS, false, credential, "grpc-go/1.71", 5);
     }
 
-    private boolean renew(long lease) {
-        return follower.renew(GUEST, lease, results::add);
+    private Runnable renew(Caller caller, long lease) {
+        return follower.renewals.renew(caller, lease, result -> results.add(switch (result) {
+            case Result.Ok<?>(LeaseTime time) -> time.grantedSeconds();
+            case Result.Ok<?> _ -> 0L;
+            case Result.Failed<?>(Failure failure) -> failure.code();
+        }));
+    }
+
+    private void renew(long lease) {
+        var _ = renew(GUEST, lease);
     }
 
     /// Returns the number of requests.
@@ -51,31 +113,30 @@ final class SharedRenewalsTest {
         int requests = 0;
         for (Message m = wire.poll(); m != null; m = wire.poll()) {
             requests += m.to() == 1 ? 1 : 0;
-            assertThat((m.to() == 1 ? leaderCalls : followerCalls).received(m)).isTrue();
+            assertThat((m.to() == 1 ? atLeader : follower).calls.received(m)).isTrue();
         }
         return requests;
     }
 
     private void tick(int count) {
         for (int i = 0; i < count; i++) {
-            follower.tick();
+            follower.renewals.tick();
         }
     }
 
     @Test
     void renewalsThatArriveTogetherShareOneMessageAndKeepTheirCallers() {
         try (WakeUpBatch _ = WakeUpBatch.open()) {
-            follower.renew(ALICE, 1, results::add);
-            follower.renew(ALICE, 0, results::add);
-            follower.renew(GUEST, REFUSED_LEASE, results::add);
-            follower.renew(ALICE, 4, results::add);
+            renew(ALICE, 1);
+            renew(GUEST, 0);
+            renew(ALICE, DENIED_LEASE);
+            renew(ALICE, 4);
         }
         assertThat(deliver()).isEqualTo(1);
-        assertThat(results).containsExactly(10L, 0L, SharedRenewals.UNANSWERED, 40L);
-        assertThat(served).extracting(r -> List.of(r.caller().address(), r.caller().credential(), r.caller().agent()))
-                .isEqualTo(List.of(ALICE, ALICE, GUEST, ALICE).stream().map(c -> List.of(c.address(), c.credential(), c.agent())).toList());
-        assertThat(served).allMatch(renewal -> renewal.caller().isForwarded());
-        assertThat(renew(5)).as("a refusal does not end the batches").isTrue();
+        assertThat(results).containsExactly(10L, 0L, ErrorCode.PERMISSION_DENIED, 40L);
+        assertThat(atLeader.served).extracting(r -> List.of(r.caller().address(), r.caller().credential(), r.caller().agent()))
+                .isEqualTo(List.of(ALICE, GUEST, ALICE).stream().map(c -> List.of(c.address(), c.credential(), c.agent())).toList());
+        assertThat(atLeader.served).allMatch(renewal -> renewal.caller().isForwarded());
     }
 
     @Test
@@ -89,69 +150,140 @@ final class SharedRenewalsTest {
     }
 
     @Test
-    void aFullQueueSendsFurtherRenewalsTheOtherWay() {
-        int accepted = 0;
-        while (renew(1)) {
-            accepted++;
-        }
-        assertThat(accepted).isEqualTo(SharedRenewals.QUEUED_MAX + 2);
-        deliver();
-        assertThat(results).isEqualTo(Collections.nCopies(accepted, 10L));
-    }
-
-    @Test
-    void aLeaderThatRespondsWithoutResultsIsAskedAgainOnlyAfterAPause() {
-        renew(1);
-        Message request = wire.remove();
-        followerCalls.received(Message.builder(MessageType.MSG_READ_INDEX_RESP).from(1).to(2).index(9).entries(request.entries()).build());
-        assertThat(results).containsExactly(SharedRenewals.UNANSWERED);
-        tick(SharedRenewals.PAUSE_TICKS - 1);
-        assertThat(renew(1)).isFalse();
-        tick(1);
-        assertThat(renew(1)).isTrue();
-    }
-
-    @Test
-    void aLateResponseIsIgnoredAndTheQueueDoesNotWaitAgain() {
+    void onASlowLinkARenewalDoesNotWaitForEarlierBatches() {
         List.of(1, 2, 3).forEach(this::renew);
-        tick(SharedRenewals.TIMEOUT_TICKS_PER_SECOND * LEASE_SECONDS_MIN - 1);
-        assertThat(results).isEmpty();
         tick(1);
-        assertThat(deliver()).isEqualTo(2);
-        assertThat(results).isEqualTo(Collections.nCopies(3, SharedRenewals.UNANSWERED));
+        assertThat(wire).hasSize(3);
     }
 
     @Test
-    void aNewLeaderEndsTheWaitAndGetsBatchesAtOnce() {
+    void aLateResponseCountsAlthoughTheRenewalWasRepeated() {
+        renew(1);
+        Message first = wire.remove();
+        tick(TIMEOUT_TICKS - 1);
+        assertThat(wire).as("after 1, 3 and 7 s").hasSize(3);
+        atLeader.calls.received(first);
+        follower.calls.received(List.copyOf(wire).getLast());
+        assertThat(results).containsExactly(10L);
+        deliver();
+        tick(TIMEOUT_TICKS);
+        assertThat(results).containsExactly(10L);
+        assertThat(wire).isEmpty();
+    }
+
+    @Test
+    void aLostRenewalIsRepeated() {
         renew(1);
         wire.clear();
+        tick(REPEAT_TICKS);
+        deliver();
+        assertThat(results).containsExactly(10L);
+    }
+
+    @Test
+    void theRemainingTimeExcludesTheWait() {
+        List<Result<LeaseTime>> times = new ArrayList<>();
+        follower.renewals.renew(GUEST, 1, times::add);
+        tick(25);
+        deliver();
+        assertThat(times).containsExactly(new Result.Ok<>(new LeaseTime(1, 10, 7)));
+    }
+
+    @Test
+    void aSilentLeaderIsReportedAfterTheTimeout() {
+        renew(1);
+        tick(TIMEOUT_TICKS);
+        deliver();
+        assertThat(results).containsExactly(ErrorCode.LEADER_UNREACHABLE);
+    }
+
+    @Test
+    void aCancelledRenewalIsNeitherRepeatedNorAnswered() {
+        renew(GUEST, 1).run();
+        tick(TIMEOUT_TICKS);
+        assertThat(deliver()).isOne();
+        assertThat(results).isEmpty();
+    }
+
+    @Test
+    void aRenewalWaitsForAnElectionAndFollowsEachNewLeaderAtOnce() {
+        leader = 0;
+        renew(1);
+        tick(3 * REPEAT_TICKS);
+        leader = 4;
+        tick(1);
         leader = 3;
         tick(1);
-        assertThat(results).containsExactly(SharedRenewals.UNANSWERED);
-        assertThat(renew(1)).isTrue();
-        assertThat(wire).extracting(Message::to).containsExactly(3L);
+        assertThat(wire).extracting(Message::to).containsExactly(4L, 3L);
+        leader = 2;
+        tick(1);
+        assertThat(results).containsExactly(10L);
+    }
+
+    @Test
+    void withoutAProspectOfALeaderThisMemberGivesTheReason() {
+        leader = 0;
+        expectsLeader = false;
+        follower.failure = failure(ErrorCode.NO_LEADER);
+        renew(1);
+        assertThat(results).containsExactly(ErrorCode.NO_LEADER);
+    }
+
+    @Test
+    void aMemberThatStopsDoesNotRepeatARenewal() {
+        renew(1);
+        follower.failure = failure(ErrorCode.SHUTTING_DOWN);
+        tick(REPEAT_TICKS);
+        assertThat(results).containsExactly(ErrorCode.SHUTTING_DOWN);
+    }
+
+    @Test
+    void aRefusalThatThisMemberCannotExplainIsRetried() {
+        atLeader.failure = failure(ErrorCode.OVERLOADED);
+        renew(1);
+        deliver();
+        assertThat(results).isEmpty();
+        atLeader.failure = null;
+        tick(1);
+        deliver();
+        assertThat(results).containsExactly(10L);
+    }
+
+    @Test
+    void theRefusalOfAnOverdueLeaseUnderTheAlarmReachesTheClient() {
+        atLeader.failure = KeyWriteReply.failure(new WriteResult.WriteRefused(0, StoreRefusal.CORRUPT));
+        renew(1);
+        deliver();
+        assertThat(results).containsExactly(ErrorCode.CORRUPT_ALARM);
     }
 
     @Test
     void aResponseForAnEarlierProcessRenewsNothing() {
-        new PeerCalls(2, 199, wire::add, _ -> isBusy).call(1, RenewalCodec.encode(List.of(new Renewal(GUEST, 9))), _ -> {});
+        new PeerCalls(2, 199, wire::add).call(1, RenewalCodec.encode(List.of(new Renewal(GUEST, 9))), _ -> {});
         renew(1);
         deliver();
         assertThat(results).containsExactly(10L);
     }
 
     @Test
-    void someRenewalsCannotJoinABatch() {
-        assertThat(atLeader.renew(GUEST, 1, results::add)).as("on the leader").isFalse();
-        assertThat(follower.renew(Caller.of(null, ListenerRole.PEERS), 1, results::add)).as("forwarded already").isFalse();
-        Credential longName = new Credential.VerifiedUser("u".repeat(100_000), Credential.Proof.LOGIN, 7);
-        assertThat(follower.renew(GUEST.with(longName), 1, results::add)).as("a very long name").isFalse();
-        isBusy = true;
-        assertThat(renew(1)).as("behind many entries").isFalse();
-        isBusy = false;
-        leader = 0;
-        assertThat(renew(1)).as("without a leader").isFalse();
+    void aForwardedRenewalIsNotForwardedAgain() {
+        renew(Caller.of(null, ListenerRole.PEERS), 1);
+        assertThat(results).containsExactly(ErrorCode.LEADER_CHANGED);
         assertThat(wire).isEmpty();
+    }
+
+    @Test
+    void longNamesKeepABatchSmall() {
+        try (WakeUpBatch _ = WakeUpBatch.open()) {
+            renew(GUEST.with(new Credential.VerifiedUser("u".repeat(100_000), Credential.Proof.CERTIFICATE, 0)), 1);
+            for (int i = 0; i < RenewalCodec.COUNT_MAX; i++) {
+                renew(GUEST.with(new Credential.VerifiedUser("u".repeat(1_000) + i, Credential.Proof.LOGIN, 7)), 1);
+            }
+        }
+        assertThat(wire).allMatch(message -> message.context().length < 256 << 10);
+        deliver();
+        assertThat(results).isEqualTo(Collections.nCopies(RenewalCodec.COUNT_MAX + 1, 10L));
+        assertThat(atLeader.served).filteredOn(renewal -> renewal.caller().user() == null).hasSize(1);
     }
 
     @Test

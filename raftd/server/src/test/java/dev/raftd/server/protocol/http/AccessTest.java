@@ -393,15 +393,19 @@ final class AccessTest extends UsersServerTest {
     }
 
     @Test
-    void theLeaderSeesTheUserOfAForwardedCall() throws IOException {
+    void theLeaderSeesTheUserOfARenewal() throws IOException {
         FakeRequests follower = new FakeRequests();
         follower.copyUsersOf(requests);
-        try (TestPeer leader = new TestPeer(1, server); ClientServer other = follower.port(2)) {
-            follower.leaderUrl = leader.url();
+        follower.connect(requests);
+        try (ClientServer other = follower.port(2)) {
             int followerPort = FakeRequests.start(other);
             Message keepAlive = EtcdApi.LeaseKeepAliveRequest.newBuilder().setID(1).build();
             String token = json(RawClient.ask(followerPort,
                     request(null, "POST /v3/auth/authenticate", "{'name':'root','password':'root-secret'}"))).get("token").asText();
+
+            // the follower finds the reason for a refusal in its own store
+            RawClient.ask(followerPort, request(token, "POST /v3/lease/grant", "{'ID':1,'TTL':60}"));
+            RawClient.ask(followerPort, request(token, "POST /v3/kv/put", "{'key':'YQ==','lease':1}"));
 
             assertThat(RawClient.ask(followerPort, request(basic("guest", "guest-secret"), "POST /v1/leases/1/keep-alive", "")).body())
                     .contains("user \\\"guest\\\" lacks WRITE on every key of lease 1");
@@ -410,6 +414,20 @@ final class AccessTest extends UsersServerTest {
             assertThat(requests.calls).isEmpty();
             assertThat(grpc(followerPort, "/etcdserverpb.Lease/LeaseKeepAlive", keepAlive, "token", token)).isEqualTo(OK);
             assertThat(requests.calls).containsExactly("lease 1");
+        }
+    }
+
+    @Test
+    void theLeaderSeesTheUserOfACallOnItsPeerPort() throws IOException {
+        FakeRequests follower = new FakeRequests();
+        follower.copyUsersOf(requests);
+        try (TestPeer leader = new TestPeer(1, server); ClientServer other = follower.port(2)) {
+            follower.leaderUrl = leader.url();
+            int followerPort = FakeRequests.start(other);
+
+            assertThat(RawClient.ask(followerPort, request(basic("guest", "guest-secret"), "GET /v1/leases/1", "")).body())
+                    .contains("user \\\"guest\\\" lacks");
+            assertThat(RawClient.ask(followerPort, request(basic("root", "root-secret"), "GET /v1/leases/1", "")).status()).isEqualTo(200);
         }
     }
 

@@ -42,7 +42,6 @@ import dev.raftd.raft.EntryId;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
 import dev.raftd.raftpb.Message;
-import dev.raftd.raftpb.MessageType;
 import dev.raftd.recording.SavedRing;
 import dev.raftd.server.access.audit.AuditLog;
 import dev.raftd.server.access.auth.AuthConfig;
@@ -503,9 +502,18 @@ public final class FakeRequests implements Requests, Inspection {
         write(requester, command, null, reply);
     }
 
-    /// The other members are of a release that serves no such calls.
-    private final PeerCalls peerCalls = new PeerCalls(1, 1,
-            call -> peerCalls().received(Message.builder(MessageType.MSG_READ_INDEX_RESP).entries(call.entries()).build()), _ -> false);
+    /// Receives this member's calls and responses. Without one, they are lost.
+    private volatile @Nullable FakeRequests peer;
+    final BlockingQueue<Message> lostMessages = new LinkedBlockingQueue<>();
+    private final PeerCalls peerCalls = new PeerCalls(1, 1, message -> {
+        FakeRequests receiver = peer;
+        var _ = receiver == null ? lostMessages.add(message) : receiver.peerCalls().received(message);
+    });
+
+    void connect(FakeRequests other) {
+        peer = other;
+        other.peer = this;
+    }
 
     @Override
     public PeerCalls peerCalls() {

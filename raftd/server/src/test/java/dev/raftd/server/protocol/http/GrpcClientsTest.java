@@ -12,7 +12,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.raftd.server.network.net.HttpConfig;
 import dev.raftd.server.network.net.StreamedResponse;
-import dev.raftd.server.network.transport.TestPeer;
 import dev.raftd.server.protocol.etcd.EtcdApi;
 import dev.raftd.server.protocol.grpc.GrpcMethod;
 import dev.raftd.server.testing.Eventually;
@@ -134,8 +133,8 @@ final class GrpcClientsTest extends ServerTest {
     @Tag("gate")
     void forwardedKeepAlivesWaitWhileTheLeaderStalls() throws Exception {
         FakeRequests follower = new FakeRequests();
-        try (TestPeer leader = new TestPeer(1, server); ClientServer other = follower.port(2)) {
-            follower.leaderUrl = leader.url();
+        follower.connect(requests);
+        try (ClientServer other = follower.port(2)) {
             assertAllKeepAlivesAreAnswered(FakeRequests.start(other));
             closeChannels();
         }

@@ -3,12 +3,12 @@ package dev.raftd.server.protocol.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.server.network.net.HttpConfig;
+import dev.raftd.server.network.net.HttpConfig.Times;
 import dev.raftd.server.network.transport.TestPeer;
 import dev.raftd.server.replica.membership.ChangeRules;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -234,6 +234,7 @@ final class JsonGatewayTest extends ServerTest {
     private void atFollower(String leaderUrl, Asked asked) throws IOException {
         FakeRequests follower = new FakeRequests();
         follower.leaderUrl = leaderUrl;
+        follower.connect(requests);
         try (ClientServer other = follower.port(2)) {
             asked.ask(FakeRequests.start(other));
         }
@@ -258,17 +259,13 @@ final class JsonGatewayTest extends ServerTest {
 
     /// The Go client gives up a lease when it receives `no leader`, but repeats the request after other errors.
     @Test
-    @Tag("full")
-    @Tag("gate")
     void aKeepAliveCanBeRepeatedWhenTheLeaderFailed() throws IOException {
-        TestPeer leader = new TestPeer(1, server);
-        leader.close();
-        atFollower(leader.url(), follower -> {
-            try (RawClient client = new RawClient(follower)) {
-                client.send(RawClient.request("POST /v3/lease/keepalive", "{\"ID\":\"5\"}")).until("\r\n\r\n");
-                assertThat(client.chunk()).contains("etcdserver: leader changed", "\"grpc_code\":14");
-            }
-        });
+        serve(new Times(LONG_TIMEOUTS.client(), 100, 100, 1));
+        requests.leader = 2;
+        try (RawClient client = new RawClient(port)) {
+            client.send(RawClient.request("POST /v3/lease/keepalive", "{\"ID\":\"5\"}")).until("\r\n\r\n");
+            assertThat(client.chunk()).contains("etcdserver: leader changed", "\"grpc_code\":14");
+        }
     }
 
     @Test

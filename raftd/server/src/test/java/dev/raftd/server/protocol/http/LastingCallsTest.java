@@ -12,8 +12,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.raftd.api.ClientId;
 import dev.raftd.api.ClientRoom;
+import dev.raftd.server.base.memory.Budget;
 import dev.raftd.server.base.memory.ClientMemory;
 import dev.raftd.server.network.net.HttpConfig;
+import dev.raftd.server.network.transport.ForwardingClient;
+import dev.raftd.server.network.transport.ForwardingClient.PeerRequest;
+import dev.raftd.server.network.transport.PeerDialer;
 import dev.raftd.server.network.transport.TestPeer;
 import dev.raftd.server.protocol.etcd.EtcdApi;
 import dev.raftd.server.protocol.http.TestChannel.WatchCall;
@@ -23,6 +27,7 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -123,13 +128,25 @@ final class LastingCallsTest extends ServerTest {
         requests.write(new Command.GrantLease(7, 60), null, _ -> {});
         fillWithWatches();
         FakeRequests follower = new FakeRequests();
-        try (TestPeer leader = new TestPeer(1, server);
-                ClientServer other = follower.port(2);
-                RawHttp2Client client = new RawHttp2Client(FakeRequests.start(other))) {
-            follower.leaderUrl = leader.url();
+        follower.connect(requests);
+        try (ClientServer other = follower.port(2); RawHttp2Client client = new RawHttp2Client(FakeRequests.start(other))) {
             client.send(frame(HEADERS, END_HEADERS, 1, RawHttp2Client.call("/etcdserverpb.Lease/LeaseKeepAlive")))
                     .send(frame(DATA, END_STREAM, 1, RawHttp2Client.message(0, 2, new byte[]{8, 7})));
             assertThat(client.end(1).grpcStatus()).isZero();
+        }
+    }
+
+    /// A follower of release 0.6.0 forwards some renewals as calls of their own.
+    @Test
+    void aLeaderThatIsFullOfWatchesServesRenewalsOnItsPeerPort() throws Exception {
+        requests.write(new Command.GrantLease(7, 60), null, _ -> {});
+        fillWithWatches();
+        try (TestPeer leader = new TestPeer(1, server); ForwardingClient follower = new ForwardingClient(new PeerDialer(), new Budget(1))) {
+            PeerRequest grpc = PeerRequest.grpc("/etcdserverpb.Lease/LeaseKeepAlive", RawHttp2Client.message(0, 2, new byte[]{8, 7}));
+            PeerRequest json = new PeerRequest("POST", "/v1/leases/7/keep-alive", null, new byte[0]);
+            assertThat(follower.send(leader.url(), grpc, Map.of(), RawClient.WAIT_MILLIS).get().headers()).containsEntry("grpc-status",
+                    "0");
+            assertThat(follower.send(leader.url(), json, Map.of(), RawClient.WAIT_MILLIS).get().status()).isEqualTo(200);
         }
     }
 

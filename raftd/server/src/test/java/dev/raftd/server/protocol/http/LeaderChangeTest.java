@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Member 1 forwards lease requests to member 2, which never responds. Then member 1 or 3 becomes the leader.
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -63,11 +64,41 @@ final class LeaderChangeTest extends ServerTest {
         return forwarded;
     }
 
+    /// Like [#replaceLeader], for a renewal, which travels in a batch.
+    private void replaceLeaderOfRenewal(long leader) throws InterruptedException {
+        requests.lostMessages.take();
+        (leader == 1 ? requests : thirdRequests).write(new Command.GrantLease(7, 61), null, _ -> {});
+        requests.leader = leader;
+        requests.connect(thirdRequests);
+    }
+
     @ParameterizedTest
-    @CsvSource({"1,LeaseKeepAlive", "3,LeaseTimeToLive"})
-    void grpcCallsAreRetriedAtTheNewLeader(long leader, String method) throws IOException {
+    @ValueSource(longs = {1, 3})
+    void aKeepAliveStreamContinuesAtTheNewLeader(long leader) throws IOException, InterruptedException {
         try (RawHttp2Client client = new RawHttp2Client(port)) {
-            client.send(frame(HEADERS, END_HEADERS, 1, RawHttp2Client.call("/etcdserverpb.Lease/" + method)))
+            keepAlive(client, 7);
+            replaceLeaderOfRenewal(leader);
+            assertThat(renewal(client).getTTL()).isEqualTo(61);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"1|POST /v1/leases/7/keep-alive|''", "3|POST /v1/leases/7/keep-alive|''",
+            "3|POST /v3/lease/keepalive|{\"ID\":7}"})
+    void jsonRenewalsTakeABatchToTheNewLeader(long leader, String target, String body) throws IOException, InterruptedException {
+        try (RawClient client = new RawClient(port)) {
+            client.send(RawClient.request(target, body));
+            replaceLeaderOfRenewal(leader);
+            assertThat(client.until("\r\n\r\n")).startsWith("HTTP/1.1 200");
+            client.until("61");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 3})
+    void grpcCallsAreRetriedAtTheNewLeader(long leader) throws IOException {
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            client.send(frame(HEADERS, END_HEADERS, 1, RawHttp2Client.call("/etcdserverpb.Lease/LeaseTimeToLive")))
                     .send(frame(DATA, END_STREAM, 1, RawHttp2Client.message(0, 2, new byte[]{8, 7})));
             try (Socket _ = replaceLeader(leader)) {
                 byte[] data = client.await(DATA).payload();
@@ -78,8 +109,7 @@ final class LeaderChangeTest extends ServerTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"1|GET /v1/leases/7|''", "3|POST /v1/leases/7/keep-alive|''",
-            "3|POST /v3/lease/keepalive|{\"ID\":7}"})
+    @CsvSource(delimiter = '|', value = {"1|GET /v1/leases/7|''", "3|POST /v3/lease/timetolive|{\"ID\":7}"})
     void jsonRequestsAreRetriedAtTheNewLeader(long leader, String target, String body) throws IOException {
         try (RawClient client = new RawClient(port)) {
             client.send(RawClient.request(target, body));
@@ -105,11 +135,11 @@ final class LeaderChangeTest extends ServerTest {
     }
 
     @Test
-    void aRenewalWaitsForMemoryAndThenGoesToTheNewLeader() throws IOException {
+    void aCallWaitsForMemoryAndThenGoesToTheNewLeader() throws IOException {
         thirdRequests.write(new Command.GrantLease(7, 61), null, _ -> {});
         Budget.Claim all = budget("forwards").tryClaim(Long.MAX_VALUE);
         try (RawHttp2Client client = new RawHttp2Client(port)) {
-            keepAlive(client, 7);
+            timeToLive(client);
             Eventually.until(() -> budget("forwards").refusals() > 0);
             requests.leaderUrl = thirdPeerPort.url();
             requests.leader = 3;
@@ -127,6 +157,12 @@ final class LeaderChangeTest extends ServerTest {
         }
     }
 
+    private static void timeToLive(RawHttp2Client client) throws IOException {
+        client.send(frame(HEADERS, END_HEADERS, 1, RawHttp2Client.call("/etcdserverpb.Lease/LeaseTimeToLive")))
+                .send(frame(DATA, END_STREAM, 1, RawHttp2Client.message(0, 2, new byte[]{8, 7})));
+    }
+
+    /// Also reads the response to [#timeToLive], which starts with the same fields.
     private static EtcdApi.LeaseKeepAliveResponse renewal(RawHttp2Client client) throws IOException {
         RawHttp2Client.Frame next = client.await(f -> f.type() == DATA || f.grpcStatus() > 0);
         assertThat(next.grpcStatus()).as("the stream stays open").isEqualTo(-1);
@@ -134,9 +170,9 @@ final class LeaderChangeTest extends ServerTest {
     }
 
     @Test
-    void aKeepAliveStreamSurvivesALostConnectionToTheLeader() throws IOException {
+    void aCallSurvivesALostConnectionToTheLeader() throws IOException {
         try (RawHttp2Client client = new RawHttp2Client(port)) {
-            keepAlive(client, 7);
+            timeToLive(client);
             stopped.accept().close();
             stopped.setSoTimeout(60_000);
             try (Socket _ = replaceLeader(3)) {
@@ -154,7 +190,7 @@ final class LeaderChangeTest extends ServerTest {
         try (RawHttp2Client client = new RawHttp2Client(port)) {
             keepAlive(client, 7);
             Runnable failure = requests.delayed.take();
-            requests.leaderUrl = thirdPeerPort.url();
+            requests.connect(thirdRequests);
             requests.leader = 3;
             failure.run();
             assertThat(renewal(client).getTTL()).isEqualTo(61);
@@ -180,14 +216,14 @@ final class LeaderChangeTest extends ServerTest {
         try (RawHttp2Client client = new RawHttp2Client(port)) {
             client.send(frame(HEADERS, END_HEADERS, 3, RawHttp2Client.call("/etcdserverpb.Cluster/MemberRemove")));
             client.send(frame(DATA, END_STREAM, 3, RawHttp2Client.message(0, 2, new byte[]{8, 1})));
-            // the retry of this renewal shows that the member has noticed the new leader
-            try (Socket _ = stopped.accept(); RawHttp2Client renewing = new RawHttp2Client(port); ServerSocket next = new ServerSocket(0)) {
+            // the retry of this call shows that the member has noticed the new leader
+            try (Socket _ = stopped.accept(); RawHttp2Client asking = new RawHttp2Client(port); ServerSocket next = new ServerSocket(0)) {
                 requests.leaderUrl = "http://127.0.0.1:" + next.getLocalPort();
-                keepAlive(renewing, 7);
+                timeToLive(asking);
                 try (Socket _ = next.accept()) {
                     requests.leaderUrl = thirdPeerPort.url();
                     requests.leader = 3;
-                    renewal(renewing);
+                    renewal(asking);
                 }
             }
             assertThat(client.end(3).grpcStatus()).isEqualTo(GrpcStatus.GrpcCode.UNAVAILABLE.ordinal());
