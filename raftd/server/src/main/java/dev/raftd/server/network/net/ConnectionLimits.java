@@ -30,6 +30,7 @@ public final class ConnectionLimits {
     private final HttpConfig.Connections limits;
     private final Budget bodyBytes;
     private final FairQueue arriving;
+    private final Budget windowBytes;
     private final ClientMemory memory;
     private final Budget total;
     private final AtomicBoolean lackedMemory = new AtomicBoolean();
@@ -43,6 +44,8 @@ public final class ConnectionLimits {
         bodyBytes = budgets.bytes("incomplete_requests", 2L * limits.sizes().bufferedBytesMax());
         Budget invited = budgets.bytes("arriving_requests", Math.max(1, bodyBytes.max() / 4));
         arriving = new FairQueue(invited, invited.max(), limits.times().client().queueTimeout(), System::nanoTime);
+        // not one of the reported budgets, because a full one refuses nothing
+        windowBytes = new Budget(invited.max());
         memory = budgets.clients();
     }
 
@@ -54,6 +57,11 @@ public final class ConnectionLimits {
     /// Decides which incomplete requests may send their remaining bytes.
     public FairQueue arriving() {
         return arriving;
+    }
+
+    /// The part of [#bodyBytes] that HTTP/2 connections may fill without asking, beyond their default windows.
+    public Budget windowBytes() {
+        return windowBytes;
     }
 
     public ClientMemory memory() {

@@ -74,9 +74,10 @@ public final class RequestIntake {
         return limits.bodyBytes().used() > limits.bodyBytes().max() / 3;
     }
 
-    /// Whether further input should stay in the socket. That ends at the latest when a listener is called.
+    /// Whether further input should stay in the socket. That ends at the latest when a listener is called. It also delays pings and lease
+    /// renewals, so it is the last resort, for when the default windows of hundreds of connections have filled the buffers.
     public boolean shouldPause() {
-        return waitingBytes > 0 && arrivingCount == 0 && isCrowded();
+        return waitingBytes > 0 && arrivingCount == 0 && limits.bodyBytes().used() > limits.bodyBytes().max() / 4 * 3;
     }
 
     public Upload upload(Listener listener) {

@@ -144,7 +144,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
             connection(fairConnection());
             initialSettings(Http2Settings.defaultSettings()
                     .maxConcurrentStreams(server.config().streamsMax())
-                    .initialWindowSize(ReceiveWindows.STREAM_BYTES)
+                    .initialWindowSize(ReceiveWindows.BASE_BYTES)
                     .maxHeaderListSize(HEADERS_BYTES_MAX));
             // Clients end every short watch and renewal with a reset. A cancelled request keeps its memory until it is answered, so
             // resets cannot pile up work.
@@ -159,7 +159,8 @@ final class GrpcConnection extends Http2ConnectionHandler {
         /// Calls share the connection equally. Netty's default keeps a tree of priorities, which gRPC clients do not use.
         private Http2Connection fairConnection() {
             Http2Connection connection = new RefusingConnection();
-            connection.local().flowController(new ReceiveWindows());
+            WindowLoan loan = new WindowLoan(grpc.context().connectionLimits().windowBytes(), System.nanoTime());
+            connection.local().flowController(new ReceiveWindows(loan));
             StreamByteDistributor fair = new UniformStreamByteDistributor(connection);
             connection.remote().flowController(new DefaultHttp2RemoteFlowController(connection, new CountingDistributor(fair, bytes -> {
                 if (unreadResponses != null) {
@@ -208,7 +209,6 @@ final class GrpcConnection extends Http2ConnectionHandler {
     public void handlerAdded(ChannelHandlerContext added) throws Exception {
         ctx = added;
         super.handlerAdded(added);
-        windows.refillConnection();
         pings = new KeepalivePings(server.config().limits().connections().keepalive(), added, encoder());
         intake = new RequestIntake(server.connectionLimits(), server.gate().memory().queue(), added.executor(), this::executeLater);
         added.channel().attr(RequestIntake.SHARED).set(intake);
@@ -217,6 +217,9 @@ final class GrpcConnection extends Http2ConnectionHandler {
         if (limitError != null) {
             goAway(added, 0, Http2Error.ENHANCE_YOUR_CALM.code(), ByteBufUtil.writeUtf8(added.alloc(), limitError), added.newPromise());
             added.channel().close();
+        } else if (added.channel().isActive()) {
+            windows.loan().offer();
+            controlFlow();
         }
     }
 
@@ -235,6 +238,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
             tickTask = null;
         }
         Objects.requireNonNull(pings).stop();
+        windows.loan().close();
         super.channelInactive(c);
     }
 
@@ -248,6 +252,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
             abort();
             return;
         }
+        windows.loan().review();
         enforceMessageTimeouts(TimeUnit.MILLISECONDS.toNanos(times.bodyMillis()));
     }
 
@@ -299,20 +304,24 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     /// Tells the client what it may send next. Runs after a batch of input, by when most requests are complete.
     private void controlFlow() {
+        Channel channel = context().channel();
+        if (!channel.isActive()) {
+            // a late task of a closed connection must not take a loan
+            return;
+        }
         for (int i = 0; i < unfinished.size(); i++) {
             unfinished.get(i).invite();
         }
         unfinished.clear();
-        Http2Settings changed = windows.adaptTo(intake().waitingBytes());
+        Http2Settings changed = windows.adaptTo(intake());
         if (changed != null) {
             send(changed);
         }
         windows.refillConnection();
-        Channel channel = context().channel();
         // a response may need the client's window updates
         boolean waits = intake().shouldPause() && !unreadResponses.progress().hasBacklog();
         boolean reads = !waits && channel.bytesBeforeWritable() <= UNSENT_BYTES_MAX;
-        if (reads != channel.config().isAutoRead() && channel.isActive()) {
+        if (reads != channel.config().isAutoRead()) {
             channel.config().setAutoRead(reads);
         }
     }

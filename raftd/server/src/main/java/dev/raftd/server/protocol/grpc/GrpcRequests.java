@@ -177,6 +177,7 @@ final class GrpcRequests implements RequestIntake.Listener {
             startNanos = System.nanoTime();
         }
         int expected = reader.expectedBytes();
+        window.expect(expected);
         if (heldInput == null && call.isWritable() && (expected < RequestIntake.FREE_BYTES || upload().mayArrive(expected))) {
             window.open(reader.missingBytes());
         }

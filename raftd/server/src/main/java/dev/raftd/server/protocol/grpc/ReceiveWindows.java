@@ -17,19 +17,27 @@ import org.jspecify.annotations.Nullable;
 /// rest of its request only when [RequestIntake] has room for it. During a backlog, new streams also start with a tiny window. The
 /// connection's window is always refilled, so that waiting streams cannot block the others.
 ///
+/// What a client may send unasked must fit into the memory, or its connection could no longer be read. So the windows have HTTP/2's
+/// default size, and grow only by a [WindowLoan].
+///
 /// Netty's controller cannot lend a stream a window once, and stalls streams when the initial window shrinks. This one does not enforce the
 /// windows: the budget for incomplete requests limits a client that ignores them.
 final class ReceiveWindows implements Http2LocalFlowController {
-    static final int STREAM_BYTES = 64 << 10;
+    static final int BASE_BYTES = 64 << 10;
     private static final int NARROW_BYTES = 2 * RequestIntake.FREE_BYTES;
-    /// In addition to HTTP/2's initial window. A client can send this much before it learns of a backlog.
-    private static final int CONNECTION_BYTES = 448 << 10;
     private static final int BACKLOG_BYTES = 256 << 10;
 
     private final Window ofConnection = new Window(Http2CodecUtil.CONNECTION_STREAM_ID);
+    private final WindowLoan loan;
     private @Nullable Http2FrameWriter writer;
     private @Nullable ChannelHandlerContext ctx;
     private boolean isNarrow;
+    /// The initial window of a stream, as last announced.
+    private int streamBytes = BASE_BYTES;
+
+    ReceiveWindows(WindowLoan loan) {
+        this.loan = loan;
+    }
 
     /// The window of one stream.
     final class Window {
@@ -43,6 +51,11 @@ final class ReceiveWindows implements Http2LocalFlowController {
 
         void received(int bytes) {
             usedBytes += bytes;
+        }
+
+        /// The client has begun a request of this size.
+        void expect(int requestBytes) {
+            loan.expect(requestBytes);
         }
 
         /// Lets the client send this much in addition to the initial window.
@@ -69,17 +82,27 @@ final class ReceiveWindows implements Http2LocalFlowController {
     }
 
     void refillConnection() {
-        ofConnection.refill(CONNECTION_BYTES, CONNECTION_BYTES / 4);
+        int windowBytes = Math.max(BASE_BYTES, streamBytes);
+        ofConnection.refill(windowBytes - BASE_BYTES, windowBytes / 4);
     }
 
-    /// The settings that the client must receive because a backlog has begun or ended; null if there is no change.
+    /// The settings that the client must receive before the connection's window is refilled; null if there is no change.
     @Nullable
-    Http2Settings adaptTo(long waitingBytes) {
-        if (isNarrow ? waitingBytes > 0 : waitingBytes <= BACKLOG_BYTES) {
-            return null;
+    Http2Settings adaptTo(RequestIntake intake) {
+        boolean isCrowded = intake.isCrowded();
+        isNarrow = intake.waitingBytes() > (isNarrow || isCrowded ? 0 : BACKLOG_BYTES);
+        boolean mayUseLoan = !isNarrow && !isCrowded;
+        loan.measure(System.nanoTime());
+        if (mayUseLoan) {
+            loan.grow();
         }
-        isNarrow = !isNarrow;
-        return new Http2Settings().initialWindowSize(initialWindowSize());
+        int before = streamBytes;
+        streamBytes = isNarrow ? NARROW_BYTES : BASE_BYTES + (mayUseLoan ? loan.bytes() : 0);
+        return streamBytes == before ? null : new Http2Settings().initialWindowSize(streamBytes);
+    }
+
+    WindowLoan loan() {
+        return loan;
     }
 
     // Netty's side
@@ -98,6 +121,7 @@ final class ReceiveWindows implements Http2LocalFlowController {
     @Override
     public void receiveFlowControlledFrame(@Nullable Http2Stream stream, ByteBuf data, int padding, boolean last) {
         ofConnection.received(data.readableBytes() + padding);
+        loan.received(data.readableBytes());
     }
 
     @Override
@@ -112,7 +136,7 @@ final class ReceiveWindows implements Http2LocalFlowController {
 
     @Override
     public int initialWindowSize() {
-        return isNarrow ? NARROW_BYTES : STREAM_BYTES;
+        return streamBytes;
     }
 
     @Override
