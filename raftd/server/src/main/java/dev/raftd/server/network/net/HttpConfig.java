@@ -162,6 +162,11 @@ public record HttpConfig(long id, String listenHost, Set<String> hosts, Set<Stri
                     (int) Math.min(slow.toNanos() / 1_000, Integer.MAX_VALUE));
         }
 
+        /// How long a member that sends its gRPC clients away waits for a silent one: 1 s by default.
+        public int warningMillis() {
+            return drainMillis / 5;
+        }
+
         /// Interval at which an idle stream sends a keep-alive; much shorter than the client's and the server's timeouts.
         public int progressMillis() {
             return Math.max(1, client.responseMillis / 3);

@@ -34,6 +34,7 @@ import java.io.Writer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -70,6 +71,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     private final ReceiveWindows windows;
     private @Nullable KeepalivePings pings;
     private @Nullable RequestIntake intake;
+    private @Nullable GoAway goAway;
     /// The calls that have received data, but not their end, since the last [#controlFlow].
     private final List<GrpcRequests> unfinished = new ArrayList<>();
     private int lastingCalls;
@@ -239,6 +241,9 @@ final class GrpcConnection extends Http2ConnectionHandler {
         }
         Objects.requireNonNull(pings).stop();
         windows.loan().close();
+        if (goAway != null) {
+            goAway.finish();
+        }
         super.channelInactive(c);
     }
 
@@ -318,6 +323,9 @@ final class GrpcConnection extends Http2ConnectionHandler {
             send(changed);
         }
         windows.refillConnection();
+        if (goAway != null) {
+            goAway.check();
+        }
         // a response may need the client's window updates
         boolean waits = intake().shouldPause() && !unreadResponses.progress().hasBacklog();
         boolean reads = !waits && channel.bytesBeforeWritable() <= UNSENT_BYTES_MAX;
@@ -334,19 +342,25 @@ final class GrpcConnection extends Http2ConnectionHandler {
         }
     }
 
-    /// Sends GOAWAY. Running calls continue; the client retries those that it started meanwhile, and sends new ones elsewhere.
-    void announceShutdown() {
+    /// Sends the client away, once. The result is that of [GoAway#finished].
+    CompletableFuture<Void> announceShutdown() {
         // a member that forwards a call has nowhere else to send it, and needs the reason
-        if (caller.listener() != ListenerRole.PEERS && !connection().goAwaySent()) {
-            goAway(context(), connection().remote().lastStreamCreated(), Http2Error.NO_ERROR.code(), Unpooled.EMPTY_BUFFER,
-                    context().newPromise());
-            flush(context());
+        if (caller.listener() == ListenerRole.PEERS) {
+            return CompletableFuture.completedFuture(null);
         }
+        if (goAway == null) {
+            goAway = new GoAway(this, () -> calls().stream().anyMatch(call -> call.requests().isArriving()));
+            goAway.announce(server.config().limits().times().warningMillis());
+        }
+        return goAway.finished();
     }
 
     /// Ends the calls that would run forever, waits a limited time for the others, then closes the connection.
     void drain() {
-        announceShutdown();
+        var _ = announceShutdown();
+        if (goAway != null) {
+            goAway.finish();
+        }
         calls().forEach(GrpcStream::endIfEndless);
         // the close passes through this handler, which waits for the streams
         context().channel().close();
@@ -488,6 +502,13 @@ final class GrpcConnection extends Http2ConnectionHandler {
         @Override
         public void onSettingsRead(ChannelHandlerContext c, Http2Settings settings) {
             isTableResized |= settings.headerTableSize() != null;
+        }
+
+        @Override
+        public void onPingAckRead(ChannelHandlerContext c, long data) {
+            if (goAway != null) {
+                goAway.pingAnswered(data);
+            }
         }
 
         @Override

@@ -71,6 +71,12 @@ final class GrpcRequests implements RequestIntake.Listener {
         return isComplete;
     }
 
+    /// Whether this is a unary call whose request has not been passed on yet.
+    boolean isArriving() {
+        GrpcHandler handler = call.handler();
+        return handler != null && handler.isUnary() && (!isComplete || hasRequest());
+    }
+
     void markComplete(boolean last) {
         isComplete |= last;
     }

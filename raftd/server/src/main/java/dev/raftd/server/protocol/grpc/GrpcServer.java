@@ -10,6 +10,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -62,11 +63,9 @@ public final class GrpcServer implements ClientServer.Http2 {
     }
 
     @Override
-    public void announceShutdown(Channel channel) {
+    public CompletableFuture<Void> announceShutdown(Channel channel) {
         GrpcConnection connection = channel.pipeline().get(GrpcConnection.class);
-        if (connection != null) {
-            connection.announceShutdown();
-        }
+        return connection == null ? CompletableFuture.completedFuture(null) : connection.announceShutdown();
     }
 
     @Override

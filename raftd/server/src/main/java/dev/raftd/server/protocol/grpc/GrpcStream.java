@@ -480,7 +480,7 @@ final class GrpcStream implements GrpcCall, GrpcRequests.Receiver {
         GrpcStatus status = resumable(path, cause);
         if (status.isUnstarted()) {
             // the connection's own announcement may still be queued, and must come first so that the retry goes elsewhere
-            connection.announceShutdown();
+            var _ = connection.announceShutdown();
         }
         boolean isRetried = status.isUnstarted() && !headSent && connection.connection().goAwaySent();
         if (isRetried || partSent) {

@@ -6,7 +6,8 @@
 /// 1. A handler sees only a [GrpcCall], and so serves both protocols.
 /// 2. A call that sends requests faster than they are served is slowed down by HTTP/2's flow control, not ended.
 /// 3. A [LargeMessage] is measured first, and then encoded as the client takes it, up to gRPC's limit of 2 GiB.
-/// 4. A member that shuts down sends GOAWAY first, and refuses the calls that it has not started, so that clients retry them elsewhere.
+/// 4. A member that shuts down warns its clients with a [GoAway], and serves the calls that are under way. It refuses later ones, so that
+///    clients retry them elsewhere.
 ///
 /// Threads: connections, streams and handlers are confined to their event loop. The methods of [GrpcCall] are thread-safe.
 @NullMarked

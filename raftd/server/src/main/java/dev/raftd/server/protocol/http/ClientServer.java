@@ -25,6 +25,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -48,7 +49,9 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         boolean isCall(Http2Headers headers);
 
         /// Tells the client of a connection to send new calls elsewhere. Called on its event loop, also for other protocols.
-        void announceShutdown(Channel channel);
+        ///
+        /// @return completes when the calls that the client had started have arrived, or after a limited time
+        CompletableFuture<Void> announceShutdown(Channel channel);
 
         /// Closes a connection once its responses are sent. Called on its event loop.
         void drain(Channel channel);
@@ -66,6 +69,8 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
     private final Listeners listeners;
     private long limitReachedNanos;
     private volatile boolean hasClients;
+    /// Set before [ServerContext#draining], while the calls that are under way are still served.
+    private volatile boolean isStopping;
     private volatile Runnable tickTask = () -> {};
 
     /// @param context its gate is closed with this server
@@ -101,7 +106,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         context.largeResponses().divideAmong(context.connectionLimits().count());
         context.largeResponses().tick();
         if (context.departure().tick()) {
-            channels.forEach(channel -> channel.eventLoop().execute(() -> http2.announceShutdown(channel)));
+            var _ = announceShutdown();
         }
     }
 
@@ -136,7 +141,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
     /// Serves gRPC clients, including those that are waiting. Does not block.
     public void takeCalls() {
         context.arrival().takeCalls();
-        if (!context.draining().get()) {
+        if (!isStopping) {
             channels.forEach(channel -> channel.eventLoop().execute(() -> HeldConnection.release(channel)));
         }
     }
@@ -161,7 +166,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         HttpResponseEncoder encoder = new HttpResponseEncoder();
         ClientConnection connection = new ClientConnection(context, byRole.get(role), caller, decoder);
         channel.pipeline().addLast(ProtocolSelector.http2(ctx -> {
-            if (context.draining().get()) {
+            if (context.draining().get() || (isStopping && role != ListenerRole.PEERS)) {
                 // without the server's settings, a gRPC client does not start calls on this connection
                 ctx.close();
                 return;
@@ -187,15 +192,26 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         channels.add(channel);
     }
 
-    /// Begins the shutdown: rejects further requests, closes each HTTP/1.1 connection after its next response, and returns when gRPC
-    /// clients were told to use another member.
+    /// Begins the shutdown. Tells gRPC clients to use another member, and waits for the calls that they have already sent. After that, the
+    /// port rejects requests, and closes each HTTP/1.1 connection after its next response.
     public synchronized void drain() {
         hasClients |= !channels.isEmpty();
+        isStopping = true;
+        // each connection limits its own wait; this timeout is for an event loop that hangs
+        announceShutdown().completeOnTimeout(null, context.config().limits().times().drainMillis(), TimeUnit.MILLISECONDS).join();
         context.draining().set(true);
+    }
+
+    private CompletableFuture<Void> announceShutdown() {
         // a stream over the group itself throws if a connection opens or closes meanwhile
-        List.copyOf(channels).stream().map(channel -> channel.eventLoop().submit(Uncaught.reporting(() -> http2.announceShutdown(channel))))
-                .toList()
-                .forEach(announced -> announced.awaitUninterruptibly(context.config().limits().times().drainMillis()));
+        return CompletableFuture.allOf(List.copyOf(channels).stream().map(this::announceShutdown).toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<Void> announceShutdown(Channel channel) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        channel.eventLoop().execute(
+                Uncaught.reporting(() -> Uncaught.whenComplete(http2.announceShutdown(channel), (_, _) -> done.complete(null))));
+        return done;
     }
 
     /// Keeps the port open for a moment. Clients whose last request was just answered open a new connection for the next one, and should
@@ -211,6 +227,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
     @Override
     public synchronized void close() {
         listeners.close();
+        isStopping = true;
         context.draining().set(true);
         for (Channel channel : channels) {
             channel.eventLoop().execute(() -> drain(channel));

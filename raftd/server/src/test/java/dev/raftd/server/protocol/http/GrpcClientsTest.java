@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -192,12 +193,13 @@ final class GrpcClientsTest extends ServerTest {
     void connectionsThatCloseDuringTheAnnouncementDoNotEndIt() throws IOException {
         try (RawHttp2Client client = new RawHttp2Client(port)) {
             client.await(RawHttp2Client.SETTINGS);
+            AtomicBoolean isStopping = new AtomicBoolean();
             EventLoop loop = server.channels.iterator().next().eventLoop();
             for (int i = 0; i < 20; i++) {
                 server.channels.add(new EmbeddedChannel(DefaultChannelId.newInstance()) {
                     @Override
                     public EventLoop eventLoop() {
-                        if (!server.context.draining().get()) {
+                        if (!isStopping.get()) {
                             return super.eventLoop();
                         }
                         // all of them leave when the announcement reaches the first one
@@ -206,6 +208,7 @@ final class GrpcClientsTest extends ServerTest {
                     }
                 });
             }
+            isStopping.set(true);
             server.drain();
             assertThat(client.await(RawHttp2Client.GOAWAY).errorCode()).isZero();
         }
