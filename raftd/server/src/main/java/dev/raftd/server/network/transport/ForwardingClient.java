@@ -30,9 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends the calls of clients to another member's peer port: gRPC calls over HTTP/2, and others over HTTP/1.1. Thread-safe; never blocks.
 public final class ForwardingClient implements AutoCloseable {
-    private static final int CONNECT_MILLIS = 1_000;
-    /// An HTTP/2 connection is closed if a ping is not answered before the next one, because a peer can die without closing it.
-    private static final int PING_SECONDS = 3;
     private static final int IDLE_CONNECTIONS_MAX = 32;
     /// A response is counted in steps of this size. The first step is not counted.
     private static final int STEP_BYTES = 64 << 10;
@@ -135,8 +132,9 @@ public final class ForwardingClient implements AutoCloseable {
                 .protocols(List.of(to.isGrpc ? Protocol.H2_PRIOR_KNOWLEDGE : Protocol.HTTP_1_1))
                 .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
                 .connectionPool(new ConnectionPool(IDLE_CONNECTIONS_MAX, 1, TimeUnit.MINUTES))
-                .connectTimeout(CONNECT_MILLIS, TimeUnit.MILLISECONDS)
-                .pingInterval(PING_SECONDS, TimeUnit.SECONDS)
+                .connectTimeout(dialer.timeouts().connectMillis(), TimeUnit.MILLISECONDS)
+                // a peer can die without closing an HTTP/2 connection; OkHttp closes it if a ping is not answered before the next one
+                .pingInterval(dialer.timeouts().silenceMillis(), TimeUnit.MILLISECONDS)
                 // A restart or a partition leaves dead connections in the pool. Only a read is safe to send again.
                 .retryOnConnectionFailure(to.isRead)
                 .followRedirects(false)
