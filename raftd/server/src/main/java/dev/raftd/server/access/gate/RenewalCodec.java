@@ -26,15 +26,20 @@ final class RenewalCodec {
     /// The lease is overdue, but the CORRUPT alarm prevents its expiry. Release 0.6.0 reads this as [#REFUSED].
     static final long CORRUPT = -2;
     private static final int KIND = 1;
-    private static final int USER_LENGTH_PER_WEIGHT = 256;
+    /// The three lengths, and the credential without its name.
+    private static final int CALLER_FRAME_BYTES = 40;
     /// No user has a longer name, but a certificate may. Such a caller is sent without it.
     private static final int USER_LENGTH_MAX = 4 << 10;
     private static final Caller PEER = Caller.of(null, ListenerRole.PEERS);
 
     record Renewal(Caller caller, long lease) {
-        /// How many of a batch's [#COUNT_MAX] places the renewal takes. That keeps a batch far below the size of a frame.
-        int weight() {
-            return 1 + userLength(caller) / USER_LENGTH_PER_WEIGHT;
+        /// At least the encoded size.
+        ///
+        /// @param previous the caller of the renewal before this one; null for none
+        int bytesMax(@Nullable Caller previous) {
+            // a character takes up to three bytes, which take four in Base64
+            int callerBytes = CALLER_FRAME_BYTES + caller.address().length() + caller.agent().length() + 4 * userLength(caller);
+            return 1 + Long.BYTES + (caller.equals(previous) ? 0 : callerBytes);
         }
     }
 

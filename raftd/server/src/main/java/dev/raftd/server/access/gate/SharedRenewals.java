@@ -36,6 +36,8 @@ public final class SharedRenewals {
     /// Unanswered batches per tick. With more, the batches would be smaller. With one, a renewal that waits for a commit would delay all
     /// others.
     private static final int BATCHES_MAX = 2;
+    /// A batch ends at this size, because only a message of up to 16 KiB overtakes the entries on a busy link.
+    private static final int BATCH_BYTES = 12 << 10;
     /// Only the leader can find this refusal, because only it knows that the lease is overdue.
     private static final Failure CORRUPT = KeyWriteReply.failure(new WriteResult.WriteRefused(0, StoreRefusal.CORRUPT));
 
@@ -217,14 +219,17 @@ public final class SharedRenewals {
             return null;
         }
         Batch batch = new Batch(leader);
-        for (int room = RenewalCodec.COUNT_MAX; room > 0 && !queued.isEmpty();) {
+        Caller previous = null;
+        int bytes = 0;
+        while (!queued.isEmpty() && batch.renewals.size() < RenewalCodec.COUNT_MAX && bytes < BATCH_BYTES) {
             PendingRenewal pending = queued.removeFirst();
             // the interval doubles, so that a leader that stalls does not drown in repetitions
             pending.repetitions = pending.askedLeader == leader ? pending.repetitions + 1 : 0;
             pending.nextAttemptTick = ticks + (repeatTicks << pending.repetitions);
             pending.askedLeader = leader;
             batch.renewals.add(pending);
-            room -= pending.renewal.weight();
+            bytes += pending.renewal.bytesMax(previous);
+            previous = pending.renewal.caller();
         }
         sent.add(batch);
         batchesOfTick++;

@@ -9,6 +9,7 @@ import dev.raftd.server.base.reply.Failure;
 import dev.raftd.server.base.reply.Reply;
 import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.network.net.ListenerRole;
+import dev.raftd.server.network.transport.ExpressRules;
 import dev.raftd.server.replica.host.WakeUpBatch;
 import dev.raftd.server.replica.lease.LeaseClock.LeaseTime;
 import dev.raftd.server.replica.pending.KeyWriteReply;
@@ -273,14 +274,14 @@ final class SharedRenewalsTest {
     }
 
     @Test
-    void longNamesKeepABatchSmall() {
+    void longNamesKeepABatchSmallEnoughToOvertakeEntries() {
         try (WakeUpBatch _ = WakeUpBatch.open()) {
             renew(GUEST.with(new Credential.VerifiedUser("u".repeat(100_000), Credential.Proof.CERTIFICATE, 0)), 1);
             for (int i = 0; i < RenewalCodec.COUNT_MAX; i++) {
                 renew(GUEST.with(new Credential.VerifiedUser("u".repeat(1_000) + i, Credential.Proof.LOGIN, 7)), 1);
             }
         }
-        assertThat(wire).allMatch(message -> message.context().length < 256 << 10);
+        assertThat(wire).allMatch(message -> ExpressRules.overtakes(message, ExpressRules.BEHIND_BYTES));
         deliver();
         assertThat(results).isEqualTo(Collections.nCopies(RenewalCodec.COUNT_MAX + 1, 10L));
         assertThat(atLeader.served).filteredOn(renewal -> renewal.caller().user() == null).hasSize(1);
