@@ -228,6 +228,8 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} members replace" ];    then _picocli_raftctl_members; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} members promote" ];    then _picocli_raftctl_members; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} members remove" ];    then _picocli_raftctl_members; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} members can-stop" ];    then _picocli_raftctl_members; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} members drain" ];    then _picocli_raftctl_members; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} members shrink" ];    then _picocli_raftctl_members; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} alarm list" ];    then _picocli_raftctl_alarm; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} alarm disarm" ];    then _picocli_raftctl_alarm; return $?; fi
@@ -345,89 +347,93 @@ function _complete_raftctl() {
   local cmds71=(members replace)
   local cmds72=(members promote)
   local cmds73=(members remove)
-  local cmds74=(members shrink)
-  local cmds75=(alarm list)
-  local cmds76=(alarm disarm)
-  local cmds77=(limit set)
-  local cmds78=(limit remove)
-  local cmds79=(limit list)
-  local cmds80=(user add)
-  local cmds81=(user delete)
-  local cmds82=(user get)
-  local cmds83=(user list)
-  local cmds84=(user passwd)
-  local cmds85=(user grant-role)
-  local cmds86=(user revoke-role)
-  local cmds87=(role add)
-  local cmds88=(role delete)
-  local cmds89=(role get)
-  local cmds90=(role list)
-  local cmds91=(role grant-permission)
-  local cmds92=(role revoke-permission)
-  local cmds93=(auth enable)
-  local cmds94=(auth disable)
-  local cmds95=(auth status)
-  local cmds96=(record save)
-  local cmds97=(snapshot save)
-  local cmds98=(snapshot status)
-  local cmds99=(snapshot copy)
-  local cmds100=(backup list)
-  local cmds101=(backup verify)
-  local cmds102=(backup accept)
-  local cmds103=(backup take-over)
-  local cmds104=(backup clear-alarm)
-  local cmds105=(follow status)
-  local cmds106=(follow verify)
-  local cmds107=(follow forward)
-  local cmds108=(follow switch)
-  local cmds109=(follow finish)
-  local cmds110=(follow promote)
-  local cmds111=(bench put)
-  local cmds112=(bench get)
-  local cmds113=(lab run)
-  local cmds114=(lab learn)
+  local cmds74=(members can-stop)
+  local cmds75=(members drain)
+  local cmds76=(members shrink)
+  local cmds77=(alarm list)
+  local cmds78=(alarm disarm)
+  local cmds79=(limit set)
+  local cmds80=(limit remove)
+  local cmds81=(limit list)
+  local cmds82=(user add)
+  local cmds83=(user delete)
+  local cmds84=(user get)
+  local cmds85=(user list)
+  local cmds86=(user passwd)
+  local cmds87=(user grant-role)
+  local cmds88=(user revoke-role)
+  local cmds89=(role add)
+  local cmds90=(role delete)
+  local cmds91=(role get)
+  local cmds92=(role list)
+  local cmds93=(role grant-permission)
+  local cmds94=(role revoke-permission)
+  local cmds95=(auth enable)
+  local cmds96=(auth disable)
+  local cmds97=(auth status)
+  local cmds98=(record save)
+  local cmds99=(snapshot save)
+  local cmds100=(snapshot status)
+  local cmds101=(snapshot copy)
+  local cmds102=(backup list)
+  local cmds103=(backup verify)
+  local cmds104=(backup accept)
+  local cmds105=(backup take-over)
+  local cmds106=(backup clear-alarm)
+  local cmds107=(follow status)
+  local cmds108=(follow verify)
+  local cmds109=(follow forward)
+  local cmds110=(follow switch)
+  local cmds111=(follow finish)
+  local cmds112=(follow promote)
+  local cmds113=(bench put)
+  local cmds114=(bench get)
+  local cmds115=(lab run)
+  local cmds116=(lab learn)
 
-  if CompWordsContainsArray "${cmds114[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
-  if CompWordsContainsArray "${cmds113[@]}"; then _picocli_raftctl_lab_run; return $?; fi
-  if CompWordsContainsArray "${cmds112[@]}"; then _picocli_raftctl_bench_get; return $?; fi
-  if CompWordsContainsArray "${cmds111[@]}"; then _picocli_raftctl_bench_put; return $?; fi
-  if CompWordsContainsArray "${cmds110[@]}"; then _picocli_raftctl_follow_promote; return $?; fi
-  if CompWordsContainsArray "${cmds109[@]}"; then _picocli_raftctl_follow_finish; return $?; fi
-  if CompWordsContainsArray "${cmds108[@]}"; then _picocli_raftctl_follow_switch; return $?; fi
-  if CompWordsContainsArray "${cmds107[@]}"; then _picocli_raftctl_follow_forward; return $?; fi
-  if CompWordsContainsArray "${cmds106[@]}"; then _picocli_raftctl_follow_verify; return $?; fi
-  if CompWordsContainsArray "${cmds105[@]}"; then _picocli_raftctl_follow_status; return $?; fi
-  if CompWordsContainsArray "${cmds104[@]}"; then _picocli_raftctl_backup_clearalarm; return $?; fi
-  if CompWordsContainsArray "${cmds103[@]}"; then _picocli_raftctl_backup_takeover; return $?; fi
-  if CompWordsContainsArray "${cmds102[@]}"; then _picocli_raftctl_backup_accept; return $?; fi
-  if CompWordsContainsArray "${cmds101[@]}"; then _picocli_raftctl_backup_verify; return $?; fi
-  if CompWordsContainsArray "${cmds100[@]}"; then _picocli_raftctl_backup_list; return $?; fi
-  if CompWordsContainsArray "${cmds99[@]}"; then _picocli_raftctl_snapshot_copy; return $?; fi
-  if CompWordsContainsArray "${cmds98[@]}"; then _picocli_raftctl_snapshot_status; return $?; fi
-  if CompWordsContainsArray "${cmds97[@]}"; then _picocli_raftctl_snapshot_save; return $?; fi
-  if CompWordsContainsArray "${cmds96[@]}"; then _picocli_raftctl_record_save; return $?; fi
-  if CompWordsContainsArray "${cmds95[@]}"; then _picocli_raftctl_auth_status; return $?; fi
-  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_raftctl_auth_disable; return $?; fi
-  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_raftctl_auth_enable; return $?; fi
-  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_raftctl_role_revokepermission; return $?; fi
-  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_raftctl_role_grantpermission; return $?; fi
-  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_raftctl_role_list; return $?; fi
-  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_raftctl_role_get; return $?; fi
-  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_raftctl_role_delete; return $?; fi
-  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_raftctl_role_add; return $?; fi
-  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_raftctl_user_revokerole; return $?; fi
-  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_raftctl_user_grantrole; return $?; fi
-  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_raftctl_user_passwd; return $?; fi
-  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_raftctl_user_list; return $?; fi
-  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_raftctl_user_get; return $?; fi
-  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_raftctl_user_delete; return $?; fi
-  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_raftctl_user_add; return $?; fi
-  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_raftctl_limit_list; return $?; fi
-  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_raftctl_limit_remove; return $?; fi
-  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_raftctl_limit_set; return $?; fi
-  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_raftctl_alarm_disarm; return $?; fi
-  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_raftctl_alarm_list; return $?; fi
-  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_raftctl_members_shrink; return $?; fi
+  if CompWordsContainsArray "${cmds116[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
+  if CompWordsContainsArray "${cmds115[@]}"; then _picocli_raftctl_lab_run; return $?; fi
+  if CompWordsContainsArray "${cmds114[@]}"; then _picocli_raftctl_bench_get; return $?; fi
+  if CompWordsContainsArray "${cmds113[@]}"; then _picocli_raftctl_bench_put; return $?; fi
+  if CompWordsContainsArray "${cmds112[@]}"; then _picocli_raftctl_follow_promote; return $?; fi
+  if CompWordsContainsArray "${cmds111[@]}"; then _picocli_raftctl_follow_finish; return $?; fi
+  if CompWordsContainsArray "${cmds110[@]}"; then _picocli_raftctl_follow_switch; return $?; fi
+  if CompWordsContainsArray "${cmds109[@]}"; then _picocli_raftctl_follow_forward; return $?; fi
+  if CompWordsContainsArray "${cmds108[@]}"; then _picocli_raftctl_follow_verify; return $?; fi
+  if CompWordsContainsArray "${cmds107[@]}"; then _picocli_raftctl_follow_status; return $?; fi
+  if CompWordsContainsArray "${cmds106[@]}"; then _picocli_raftctl_backup_clearalarm; return $?; fi
+  if CompWordsContainsArray "${cmds105[@]}"; then _picocli_raftctl_backup_takeover; return $?; fi
+  if CompWordsContainsArray "${cmds104[@]}"; then _picocli_raftctl_backup_accept; return $?; fi
+  if CompWordsContainsArray "${cmds103[@]}"; then _picocli_raftctl_backup_verify; return $?; fi
+  if CompWordsContainsArray "${cmds102[@]}"; then _picocli_raftctl_backup_list; return $?; fi
+  if CompWordsContainsArray "${cmds101[@]}"; then _picocli_raftctl_snapshot_copy; return $?; fi
+  if CompWordsContainsArray "${cmds100[@]}"; then _picocli_raftctl_snapshot_status; return $?; fi
+  if CompWordsContainsArray "${cmds99[@]}"; then _picocli_raftctl_snapshot_save; return $?; fi
+  if CompWordsContainsArray "${cmds98[@]}"; then _picocli_raftctl_record_save; return $?; fi
+  if CompWordsContainsArray "${cmds97[@]}"; then _picocli_raftctl_auth_status; return $?; fi
+  if CompWordsContainsArray "${cmds96[@]}"; then _picocli_raftctl_auth_disable; return $?; fi
+  if CompWordsContainsArray "${cmds95[@]}"; then _picocli_raftctl_auth_enable; return $?; fi
+  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_raftctl_role_revokepermission; return $?; fi
+  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_raftctl_role_grantpermission; return $?; fi
+  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_raftctl_role_list; return $?; fi
+  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_raftctl_role_get; return $?; fi
+  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_raftctl_role_delete; return $?; fi
+  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_raftctl_role_add; return $?; fi
+  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_raftctl_user_revokerole; return $?; fi
+  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_raftctl_user_grantrole; return $?; fi
+  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_raftctl_user_passwd; return $?; fi
+  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_raftctl_user_list; return $?; fi
+  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_raftctl_user_get; return $?; fi
+  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_raftctl_user_delete; return $?; fi
+  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_raftctl_user_add; return $?; fi
+  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_raftctl_limit_list; return $?; fi
+  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_raftctl_limit_remove; return $?; fi
+  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_raftctl_limit_set; return $?; fi
+  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_raftctl_alarm_disarm; return $?; fi
+  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_raftctl_alarm_list; return $?; fi
+  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_raftctl_members_shrink; return $?; fi
+  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_raftctl_members_drain; return $?; fi
+  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_raftctl_members_canstop; return $?; fi
   if CompWordsContainsArray "${cmds73[@]}"; then _picocli_raftctl_members_remove; return $?; fi
   if CompWordsContainsArray "${cmds72[@]}"; then _picocli_raftctl_members_promote; return $?; fi
   if CompWordsContainsArray "${cmds71[@]}"; then _picocli_raftctl_members_replace; return $?; fi
@@ -1630,7 +1636,7 @@ function _picocli_raftctl_why() {
   local commands=""
   local flag_opts="'--read' '--check' '--follow' '--watches' '--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--since' '--lock' '--lease' '--explain' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
-  local CODE_option_args=("majority_lost" "second_cluster" "joint_configuration" "quorum_lost" "isolated" "partition" "repair_waiting" "importing" "peers_differ" "wrong_cluster" "removed" "lost_data" "handshake_refused" "tls_failed" "state_differs" "directory_lost" "member_moved" "duplicate_member" "exited" "disk_full" "descriptors_short" "paused" "apply_stuck" "disk_stalled" "mailbox_full" "term_too_old" "large_packets_lost" "peer_port_silent" "one_way" "unreachable" "timing_differs" "transfer_in_progress" "store_full" "alarm" "source_fenced" "copy_stopped" "source_in_use" "copy_behind" "store_filling" "write_flood" "heavy_reads" "watch_leak" "connections_short" "compacted_early" "lease_leak" "leases_expired" "hot_key" "requests_refused" "memory_short" "cpu_starved" "slow_network" "log_writer_queue" "too_many_writes" "crash_loop" "link_unstable" "leader_unstable" "snapshot_pending" "probing" "window_full" "send_queue_full" "uncommitted_limit" "apply_behind" "behind" "slow_reads" "client_port_silent" "rolled_back" "backup_behind" "certificate_expiring" "client_refused" "not_a_voter" "log_too_old" "split_vote" "pre_vote_rejected" "change_unapplied" "lease_held" "election_running" "read_unconfirmed" "read_before_commit" "read_waits_for_apply" "in_flight" "overwritten" "compacted" "not_there" "nothing_waits") # --explain values
+  local CODE_option_args=("majority_lost" "second_cluster" "joint_configuration" "quorum_lost" "isolated" "partition" "repair_waiting" "importing" "peers_differ" "wrong_cluster" "removed" "lost_data" "handshake_refused" "tls_failed" "state_differs" "directory_lost" "member_moved" "duplicate_member" "exited" "disk_full" "descriptors_short" "paused" "apply_stuck" "disk_stalled" "mailbox_full" "term_too_old" "large_packets_lost" "peer_port_silent" "one_way" "unreachable" "timing_differs" "transfer_in_progress" "store_full" "alarm" "source_fenced" "copy_stopped" "source_in_use" "copy_behind" "store_filling" "write_flood" "heavy_reads" "watch_leak" "connections_short" "compacted_early" "lease_leak" "leases_expired" "hot_key" "requests_refused" "memory_short" "cpu_starved" "slow_network" "log_writer_queue" "too_many_writes" "crash_loop" "link_unstable" "leader_unstable" "snapshot_pending" "probing" "window_full" "send_queue_full" "uncommitted_limit" "apply_behind" "behind" "slow_reads" "client_port_silent" "rolled_back" "backup_behind" "certificate_expiring" "client_refused" "drained" "zone_imbalance" "not_a_voter" "log_too_old" "split_vote" "pre_vote_rejected" "change_unapplied" "lease_held" "election_running" "read_unconfirmed" "read_before_commit" "read_waits_for_apply" "in_flight" "overwritten" "compacted" "not_there" "nothing_waits") # --explain values
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
@@ -1949,7 +1955,7 @@ function _picocli_raftctl_members() {
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
-  local commands="list add replace promote remove shrink"
+  local commands="list add replace promote remove can-stop drain shrink"
   local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
@@ -4925,6 +4931,129 @@ function _picocli_raftctl_members_remove() {
   type compopt &>/dev/null && compopt +o default
 
   case ${prev_word} in
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `can-stop` subcommand.
+function _picocli_raftctl_members_canstop() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--wait' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--wait')
+      return
+      ;;
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `drain` subcommand.
+function _picocli_raftctl_members_drain() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--cancel' '--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--wait' '--grace' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--wait')
+      return
+      ;;
+    '--grace')
+      return
+      ;;
     '--cacert')
       return
       ;;

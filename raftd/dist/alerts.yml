@@ -43,6 +43,15 @@ groups:
           summary: "{{ $labels.instance }} has no connection to member {{ $labels.peer }}"
           next: "Run 'raftctl why'. It distinguishes a stopped member, a closed port and a broken network."
           cause: "unreachable; 'raftctl why --explain unreachable' explains it"
+      # Only the leader reports the margin, so the minimum keeps the alert active when the leader changes. Two voters never have one.
+      - alert: RaftdNoMargin
+        expr: min by (job, namespace, cluster) (raftd_margin_voters and raftd_voters > 2) < 1
+        for: 10m
+        labels: {severity: warning, why: unreachable}
+        annotations:
+          summary: "One more failure of a voter stops the writes of {{ $labels.job }}"
+          next: "Stop no member. Run 'raftctl why' to see which voters are down, behind or drained."
+          cause: "unreachable; 'raftctl why --explain unreachable' explains it"
       - alert: RaftdLeaderChanges
         expr: increase(raftd_leader_changes_total[10m]) > 3
         labels: {severity: warning, why: leader_unstable}

@@ -163,6 +163,7 @@ const checks = {
         const page = await openRaft(urls.get(follower(lead)));
         await summary(page, new RegExp(`Member ${lead} is the leader in term \\d+ · 3 of 3 members connected`));
         await summary(page, /connected · restorable up to revision \d+/);
+        await summary(page, / · 1 more voter may fail$/);
         await page.locator('.node.leads .id').filter({hasText: String(lead)}).waitFor();
         assert.equal(await page.locator('#members .card').count(), 3);
     },

@@ -27,6 +27,12 @@ class OutageAlertsTest {
     }
 
     @Test
+    @Tag("gate")
+    void aLastingLossOfTheMarginFiresUnlessTheClusterNeverHadOne() throws Exception {
+        check(Files.readString(TOP.resolve("raftd/dist/alerts.yml")), "margin.yml");
+    }
+
+    @Test
     @Tag("soak-chart")
     void rulesOfTheChartFireForAClusterThatHasNeverRun() throws Exception {
         String object = run("helm", "template", TOP.resolve("raftd/dist/chart/raftd").toString(), "--namespace=db",

@@ -27,7 +27,7 @@ package dev.raftd.api;
 ///     POST   /v1/members/{id}/promote                         -> MembersResponse   likewise
 ///     DELETE /v1/members/{id}                                 -> MembersResponse   likewise
 ///     POST   /v1/transfer               TransferRequest       -> TransferResponse
-///     POST   /v1/drain                                        -> DrainResponse, also for GET
+///     POST   /v1/drain?lasting                                -> DrainResponse, also for GET and DELETE
 ///     GET    /v1/why                                          -> Evidence          ?index=I, ?leader=true or ?member=ID: forward to it
 ///     GET    /v1/incidents                                    -> IncidentsResponse ?since=MILLIS, since 1970
 ///     GET    /v1/incidents/cluster      the incidents of all members               ?since=MILLIS
@@ -85,6 +85,8 @@ public final class Paths {
     public static final String DRY_RUN = "dryRun";
     public static final String TRANSFER = "/v1/transfer";
     public static final String DRAIN = "/v1/drain";
+    /// The parameter of a drain that does not expire.
+    public static final String LASTING = "lasting";
     public static final String WHY = "/v1/why";
     public static final String RECOVERY = "/v1/recovery";
     /// Query parameter of [#WHY]: forward the request to the leader.

@@ -51,7 +51,9 @@ public record Absence(long member, AbsenceReason reason, String sentence) {
         Evidence own = state.member(id);
         Optional<Absence> fault = own == null ? Optional.empty() : fault(own);
         if (leader == null) {
-            return own == null && (state.isDown(id) || state.exit(id).isPresent()) ? Optional.of(unreachable(state, id)) : fault;
+            boolean isReached = own != null
+                    || state.members().stream().anyMatch(e -> ClusterState.link(e, id).filter(Evidence.Link::connected).isPresent());
+            return isReached ? fault : Optional.of(unreachable(state, id));
         }
         boolean isConnected = id == leader.id() || ClusterState.link(leader, id).filter(Evidence.Link::connected).isPresent();
         if (!isConnected || !state.hears(leader.id(), id)) {
@@ -64,7 +66,8 @@ public record Absence(long member, AbsenceReason reason, String sentence) {
 
     private static Absence unreachable(ClusterState state, long id) {
         boolean isDown = state.member(id) == null && (state.isDown(id) || state.exit(id).isPresent());
-        return of(id, AbsenceReason.UNREACHABLE, isDown ? "is down" : "does not respond to the leader");
+        String silence = state.leader() == null ? "is unreachable" : "does not respond to the leader";
+        return of(id, AbsenceReason.UNREACHABLE, isDown ? "is down" : silence);
     }
 
     private static Optional<Absence> fault(Evidence own) {

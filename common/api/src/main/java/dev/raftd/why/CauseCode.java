@@ -124,6 +124,8 @@ public enum CauseCode {
     BACKUP_BEHIND("check the target of --backup-to and the way to it; the leader retries and catches up by itself"),
     CERTIFICATE_EXPIRING("renew the certificate and overwrite the file; the member reloads it without a restart"),
     CLIENT_REFUSED("correct that client's certificate"),
+    DRAINED("restart that member, or run 'raftctl members drain --cancel ID'"),
+    ZONE_IMBALANCE("give each zone fewer than half of the voters: move one with 'raftctl members replace', or add one in another zone"),
     NOT_A_VOTER("nothing: a quorum does not need this member"),
 
     // elections

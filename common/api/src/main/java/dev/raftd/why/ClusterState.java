@@ -1,6 +1,7 @@
 package dev.raftd.why;
 
 import dev.raftd.api.Evidence;
+import dev.raftd.api.Placement;
 import dev.raftd.api.StateName;
 import dev.raftd.api.StatusResponse.ConfigStatus;
 import dev.raftd.api.StatusResponse;
@@ -203,7 +204,7 @@ final class ClusterState {
         return isJoint() ? List.of(incoming, new Majority(sorted(config.votersOutgoing()))) : List.of(incoming);
     }
 
-    private static SortedSet<Long> sorted(Collection<Long> ids) {
+    static SortedSet<Long> sorted(Collection<Long> ids) {
         TreeSet<Long> sorted = new TreeSet<>(Long::compareUnsigned);
         sorted.addAll(ids);
         return sorted;
@@ -211,6 +212,20 @@ final class ClusterState {
 
     boolean hasQuorum(LongPredicate has) {
         return halves().stream().allMatch(half -> half.isReached(has));
+    }
+
+    /// What a member reports itself, or else what it last announced to the leader or to another member.
+    Optional<Placement> placement(long id) {
+        Stream<StatusResponse> sources = Stream.concat(Stream.ofNullable(leader).map(Evidence::status).filter(Objects::nonNull),
+                statuses());
+        StatusResponse own = status(id);
+        return (own == null ? sources : Stream.of(own)).flatMap(status -> status.placements().stream()).filter(p -> p.id() == id)
+                .findFirst();
+    }
+
+    /// Empty if the member has none, or if it is unknown.
+    String zone(long id) {
+        return placement(id).map(Placement::zone).orElse("");
     }
 
     /// See [Majority#spare].

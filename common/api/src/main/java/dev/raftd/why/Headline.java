@@ -2,7 +2,6 @@ package dev.raftd.why;
 
 import dev.raftd.MemberIds;
 import dev.raftd.api.Evidence;
-import java.util.function.LongPredicate;
 
 /// Answers "is everything well?" in one line: the first cause, and how many more voters may fail.
 record Headline(ClusterState state) {
@@ -26,14 +25,7 @@ record Headline(ClusterState state) {
         if (leader == null) {
             return state.reportedLeader().isPresent() ? "" : "no leader is known";
         }
-        LongPredicate takesPart = id -> state.hears(leader.id(), id) && !LinkTrouble.isDown(ClusterState.link(leader, id).orElse(null));
-        if (state.voters().stream().allMatch(takesPart::test)) {
-            return "";
-        }
-        long spare = state.halves().stream().mapToLong(half -> half.count(takesPart) - half.needed()).min().orElse(0);
-        if (spare < 0) {
-            return "writes have stopped";
-        }
-        return spare == 0 ? "one more failure stops writes" : (spare + 1) + " more failures stop writes";
+        Margin margin = Margin.of(state);
+        return margin.absent().isEmpty() ? "" : Margin.consequence(margin.failuresTolerated());
     }
 }

@@ -4,13 +4,17 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.Member;
 import dev.raftd.api.Member.PendingRole;
+import dev.raftd.api.Placement;
+import dev.raftd.condition.Effects;
 import dev.raftd.why.Absence.AbsenceReason;
 import dev.raftd.why.StopAnswer.StopVerdict;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,11 +27,11 @@ import java.util.stream.Stream;
 /// each voter that it relies on, because only the voter itself knows at once that its disk is full or that it is stopping.
 public final class Margin {
     private final ClusterState state;
-    private final Set<Long> drained;
+    private final SortedSet<Long> drained;
 
     private Margin(ClusterState state, Set<Long> drained) {
         this.state = state;
-        this.drained = Set.copyOf(drained);
+        this.drained = Collections.unmodifiableSortedSet(ClusterState.sorted(drained));
     }
 
     public static Margin of(ClusterEvidence survey) {
@@ -35,7 +39,11 @@ public final class Margin {
     }
 
     static Margin of(ClusterState state) {
-        return new Margin(state, Set.of());
+        // a restart ends the drain, so the last announcement of a member that is gone means nothing
+        return new Margin(state, state.allIds().stream()
+                .filter(id -> state.placement(id).filter(p -> p.availability() == Placement.Availability.DRAINED).isPresent())
+                .filter(id -> state.member(id) != null || Absence.find(state, id).filter(a -> !a.reason().mayAcknowledge()).isEmpty())
+                .collect(Collectors.toSet()));
     }
 
     /// The same cluster, if exactly these members were drained.
@@ -43,13 +51,24 @@ public final class Margin {
         return new Margin(state, ids);
     }
 
-    public Set<Long> drained() {
+    public SortedSet<Long> drained() {
         return drained;
     }
 
     /// Voters and learners.
     public List<Long> members() {
         return List.copyOf(state.allIds());
+    }
+
+    /// The [#members] with their names and URLs.
+    public List<Member> listedMembers() {
+        List<Member> listed = state.members().stream().flatMap(e -> e.members().stream()).toList();
+        return state.allIds().stream().flatMap(id -> listed.stream().filter(member -> member.id() == id).limit(1)).toList();
+    }
+
+    /// False for the evidence of a member of another cluster.
+    public boolean hasAnswered(Evidence member) {
+        return state.member(member.id()) == member;
     }
 
     /// The id of the leader; 0 unless it has answered.
@@ -67,8 +86,62 @@ public final class Margin {
     /// How many more voters may fail, in the worst case, before writes stop; negative if they have stopped. It is 0 while the quorum
     /// needs a voter that is drained or behind. Meaningful only if it [#isKnown].
     public int failuresTolerated() {
-        int acknowledging = state.spare(id -> absence(id).map(absence -> absence.reason().mayAcknowledge()).orElse(true));
-        return Math.max(state.spare(this::counts), Math.min(0, acknowledging));
+        return Math.max(state.spare(this::counts), Math.min(0, state.spare(id -> !isOutOfService(id))));
+    }
+
+    /// Whether the member is unreachable, or cannot acknowledge entries.
+    public boolean isOutOfService(long id) {
+        return absence(id).filter(absence -> !absence.reason().mayAcknowledge()).isPresent();
+    }
+
+    public boolean refusesRequests(long id) {
+        Evidence own = state.member(id);
+        return own != null && Effects.any(own, Effects::refuses);
+    }
+
+    /// The zones of the voters and learners, in alphabetical order.
+    List<String> zones() {
+        return state.allIds().stream().map(state::zone).filter(zone -> !zone.isEmpty()).distinct().sorted().toList();
+    }
+
+    /// Empty unless the margin [#isKnown].
+    public Optional<MarginReport> report() {
+        if (!isKnown()) {
+            return Optional.empty();
+        }
+        int failures = failuresTolerated();
+        List<String> critical = zones().stream().filter(zone -> state.voters().stream().anyMatch(id -> countsIn(id, zone)))
+                .filter(zone -> !state.hasQuorum(id -> counts(id) && !countsIn(id, zone))).toList();
+        String sentence;
+        if (failures <= 0) {
+            sentence = failures < 0 ? "the quorum is lost" : "no more voter may fail";
+        } else {
+            sentence = failures + (failures == 1 ? " more voter" : " more voters") + " may fail"
+                    + (critical.isEmpty() ? "" : ", but not all of zone " + String.join(" or ", critical));
+        }
+        List<Absence> absent = absent();
+        return Optional.of(new MarginReport(failures, critical, absent, absent.isEmpty() ? sentence : sentence + "; " + sentences(absent)));
+    }
+
+    private boolean countsIn(long id, String zone) {
+        return counts(id) && state.zone(id).equals(zone);
+    }
+
+    private static String sentences(List<Absence> absences) {
+        return absences.stream().map(Absence::sentence).collect(Collectors.joining("; "));
+    }
+
+    /// Why writes stop with this member; empty if they go on, have stopped already, or the member is the only voter. Unlike [#canStop],
+    /// this needs only the member's own evidence, and counts a drained voter as long as it runs.
+    public Optional<String> whyQuorumNeeds(long id) {
+        Margin running = withDrained(Set.of());
+        LongPredicate stays = other -> other != id;
+        if (state.voters().size() < 2 || failuresTolerated() < 0 || isOutOfService(id)
+                || state.hasQuorum(other -> stays.test(other) && running.counts(other))) {
+            return Optional.empty();
+        }
+        List<Absence> others = running.absent().stream().filter(absence -> stays.test(absence.member())).toList();
+        return Optional.of(state.hasQuorum(stays) ? sentences(others) : shortfall(stays));
     }
 
     /// The voters that do not count.
@@ -104,7 +177,7 @@ public final class Margin {
                 .flatMap(Optional::stream).toList();
         LongPredicate remains = id -> stays.test(id) && obstacles.stream().noneMatch(obstacle -> obstacle.member() == id);
         LongPredicate mayRemain = id -> stays.test(id) && counts(id);
-        String reasons = obstacles.stream().map(Absence::sentence).collect(Collectors.joining("; "));
+        String reasons = sentences(obstacles);
         if (state.spare(mayRemain) < 0) {
             return new StopAnswer(ids, StopVerdict.NOT_NOW, subject + " cannot stop now: " + reasons, state.spare(mayRemain), obstacles);
         }
@@ -146,8 +219,7 @@ public final class Margin {
     private Optional<String> promotionInTheWay(List<Long> ids, LongPredicate remains) {
         for (Member member : Stream.ofNullable(state.leader()).flatMap(leader -> leader.members().stream()).toList()) {
             PendingRole role = member.pendingRole();
-            boolean acknowledges = absence(member.id()).map(absence -> absence.reason().mayAcknowledge()).orElse(true);
-            if (role != null && role.becomes().equals(PendingRole.VOTER) && ids.contains(member.id()) && acknowledges) {
+            if (role != null && role.becomes().equals(PendingRole.VOTER) && ids.contains(member.id()) && !isOutOfService(member.id())) {
                 List<Long> voters = new ArrayList<>(state.config().voters());
                 voters.removeIf(id -> id == role.replaces() || id == member.id());
                 voters.add(member.id());

@@ -53,7 +53,9 @@ public final class Why {
         Diagnosis all = new CopyTrouble(state).addTo(new TlsTrouble(state).addTo(ClientTrouble.addTo(ofMachines, state)));
         Diagnosis withWaiting = WaitingMembers.addTo(new BackupTrouble(state).addTo(all), survey.silent(), state.leader() != null);
         Diagnosis placed = new LeaderPlace(state).addTo(PlaceTrouble.addTo(withWaiting, state));
-        return SeparateClusters.addTo(question instanceof WhyQuestion.Newest ? RefusedWrites.addTo(placed, state) : placed, survey);
+        return SeparateClusters.addTo(question instanceof WhyQuestion.Newest
+                ? new MarginTrouble(state, Margin.of(state)).addTo(RefusedWrites.addTo(placed, state))
+                : placed, survey);
     }
 
     private static Diagnosis ranked(ClusterState state, Diagnosis diagnosis) {

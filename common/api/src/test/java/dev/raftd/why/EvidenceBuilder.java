@@ -57,6 +57,7 @@ final class EvidenceBuilder {
     String notServingReason;
     FollowStatus follow;
     BackupStatus backup;
+    List<Placement> placements = List.of();
     long quotaBytes = 100 << 20;
     long unusedId;
     UnaryOperator<Member> eachMember = UnaryOperator.identity();
@@ -106,7 +107,6 @@ final class EvidenceBuilder {
     Evidence.LogGrowth growth;
     List<Evidence.RefusedVote> refusals = List.of();
     List<Alarm> alarms = List.of();
-    List<Placement> placements = List.of();
     Writer writer = new Writer(false, 1 << 30, 0, 0, new Evidence.RecentSyncs(3, 3, 0), null);
     List<LastHeard> heard = new ArrayList<>();
 

@@ -7,12 +7,15 @@ import dev.raftd.api.Evidence;
 import dev.raftd.api.Evidence.Lag;
 import dev.raftd.api.Member;
 import dev.raftd.api.Member.PendingRole;
+import dev.raftd.api.Placement.Availability;
+import dev.raftd.api.Placement;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.ClusterEvidence.SilentMember.FailureKind;
 import dev.raftd.why.StopAnswer.StopVerdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -180,6 +183,77 @@ class MarginTest extends ThreeMembers {
         assertThat(stop(4).allowsStop()).isTrue();
         kill(3);
         assertThat(stop(4).sentence()).endsWith("member 4 is about to become a voter that the quorum needs");
+    }
+
+    private void place(String... zones) {
+        List<Placement> all = IntStream.range(0, zones.length).mapToObj(i -> new Placement(i + 1, 0, zones[i], 1, Availability.READY))
+                .toList();
+        answering.forEach(member -> member.placements = all);
+    }
+
+    private void addTwoVoters() {
+        addTwoMembers();
+        answering.forEach(member -> member.voters = List.of(1L, 2L, 3L, 4L, 5L));
+    }
+
+    private HealthCheck check() {
+        return HealthCheck.of(new ClusterEvidence(answering.stream().map(EvidenceBuilder::evidence).toList(), silent));
+    }
+
+    @Test
+    void aZoneBecomesCriticalWhenAVoterElsewhereIsDown() {
+        addTwoVoters();
+        place("a", "a", "b", "b", "c");
+        assertThat(margin().report().orElseThrow().sentence()).isEqualTo("2 more voters may fail");
+        kill(5);
+        assertThat(margin().report().orElseThrow().sentence())
+                .isEqualTo("1 more voter may fail, but not all of zone a or b; member 5 is down");
+        kill(4);
+        assertThat(margin().report().orElseThrow().criticalZones()).containsExactly("a", "b");
+        assertThat(check().diagnosis().causes()).extracting(Cause::code).doesNotContain(CauseCode.ZONE_IMBALANCE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a a a b c, true", "a a b b c, false", "a b c d e, false", "a a a b b, false", "a a a a a, false", "- - - - -, false",
+            "- - - b c, false"})
+    void whyWarnsOfAZoneWithAMajorityOnlyAmongThreeZones(String zones, boolean warns) {
+        addTwoVoters();
+        place(zones.replace("-", "").split(" ", -1));
+        assertThat(check().severity()).isEqualTo(warns ? HealthCheck.Severity.WARNING : HealthCheck.Severity.OK);
+        if (warns) {
+            assertThat(check().diagnosis().headline()).isEqualTo("losing zone a would stop writes: it has 3 of the 5 voters");
+            assertThat(check().diagnosis().first().evidence()).contains("zone b: member 4");
+        }
+    }
+
+    @Test
+    void aMembersOwnWordOnItsDrainOutranksItsLastAnnouncement() {
+        Placement drained = new Placement(3, 0, "", 1, Availability.DRAINED);
+        three.placements = List.of(drained);
+        assertThat(check().severity()).isEqualTo(HealthCheck.Severity.WARNING);
+        assertThat(check().diagnosis().headline()).isEqualTo("member 3 is drained; one more failure stops writes");
+        three.placements = List.of(Placement.unknown(3));
+        one.placements = List.of(drained);
+        assertThat(margin().drained()).isEmpty();
+        answering.remove(three);
+        assertThat(margin().drained()).containsExactly(3L);
+        kill(3);
+        assertThat(margin().drained()).isEmpty();
+    }
+
+    @Test
+    void aMemberKnowsByItselfWhetherItsStopTakesTheQuorumAway() {
+        for (EvidenceBuilder member : List.of(one, two)) {
+            long id = member.evidence().id();
+            answering.clear();
+            answering.add(member);
+            member.placements = List.of(new Placement(3, 0, "", 1, Availability.DRAINED));
+            assertThat(margin().whyQuorumNeeds(id)).isEmpty();
+            member.link(3, "no_answer", "");
+            assertThat(margin().whyQuorumNeeds(id)).get().asString().startsWith("member 3 ");
+            member.link(3 - id, "no_answer", "");
+            assertThat(margin().whyQuorumNeeds(id)).as("after the quorum is lost").isEmpty();
+        }
     }
 
     @Test

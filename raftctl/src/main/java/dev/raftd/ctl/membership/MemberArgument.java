@@ -42,13 +42,18 @@ public record MemberArgument(String text, long id) {
     }
 
     public long resolve(Invocation invocation) throws CommandException, RequestException {
+        boolean isName = id == 0 && !equals(LEADER);
+        return resolve(invocation, isName ? new MemberClient(invocation.cluster()).list().members() : List.of());
+    }
+
+    /// @param members those among which a name is looked up
+    long resolve(Invocation invocation, List<Member> members) throws CommandException {
         if (id != 0) {
             return id;
         }
         if (equals(LEADER)) {
             return awaitLeader(invocation);
         }
-        List<Member> members = new MemberClient(invocation.cluster()).list().members();
         List<Long> ids = MemberNames.idsOf(text, members);
         if (ids.size() > 1) {
             throw CommandException.usage("usage", MemberIds.members(ids) + " have the name '" + text + "'", "use an id");

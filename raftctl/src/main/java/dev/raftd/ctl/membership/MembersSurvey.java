@@ -1,12 +1,17 @@
 package dev.raftd.ctl.membership;
 
+import dev.raftd.api.Evidence;
 import dev.raftd.api.Member.PendingRole;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
+import dev.raftd.ctl.client.Attempt;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.client.service.DiagnosisClient;
 import dev.raftd.ctl.client.service.MemberClient;
+import dev.raftd.why.ClusterEvidence;
+import dev.raftd.why.Margin;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,6 +31,14 @@ public final class MembersSurvey {
         } catch (RequestException | IllegalArgumentException e) {
             return answer; // contains everything except the learner's progress
         }
+    }
+
+    /// The drained members, as far as the connected member knows; empty if it does not say.
+    public static List<Long> drained(Cluster cluster) {
+        return new DiagnosisClient(cluster).why(cluster.connected(), 0,
+                cluster.timeout()) instanceof Attempt.Answered<Evidence>(Evidence own)
+                        ? Margin.of(new ClusterEvidence(List.of(own), List.of())).drained().stream().toList()
+                        : List.of();
     }
 
     private static boolean lacksProgress(Member member) {

@@ -7,6 +7,8 @@ import dev.raftd.api.StateName;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.why.ClusterEvidence;
 import dev.raftd.why.ClusterEvidence.SilentMember.FailureKind;
+import dev.raftd.why.Margin;
+import dev.raftd.why.MarginReport;
 import dev.raftd.why.ReportedLeader;
 import dev.raftd.why.SeparateClusters;
 import dev.raftd.why.SeparateClusters.AnsweringCluster;
@@ -16,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +28,10 @@ import org.jspecify.annotations.Nullable;
 /// @param pendingRoles   members whose role is about to change
 /// @param reportedLeader the leader according to its followers, if the leader itself did not answer; null otherwise
 /// @param clusters       all clusters that answered; the other fields describe only the first
+/// @param margin         null unless the leader answered
 public record ClusterStatus(List<StatusResponse> members, List<UnreachableMember> unreachable, List<BusyMember> busy,
         List<Member> pendingRoles,
-        @Nullable ReportedLeader reportedLeader, List<AnsweringCluster> clusters) {
+        @Nullable ReportedLeader reportedLeader, List<AnsweringCluster> clusters, @Nullable MarginReport margin, SortedSet<Long> drained) {
 
     /// A member that did not answer.
     public record UnreachableMember(long id, @Nullable String clientUrl, String reason, @JsonIgnore FailureKind how) {
@@ -56,8 +60,10 @@ public record ClusterStatus(List<StatusResponse> members, List<UnreachableMember
                 .map(e -> new BusyMember(e.id(), e.role(), e.term(), e.lead())).toList();
         List<Member> pendingRoles = survey.evidence().stream().max(Comparator.comparing((Evidence e) -> e.role().equals(StateName.LEADER))
                 .thenComparing(Evidence::term)).map(Evidence::members).orElse(List.of());
+        Margin margin = Margin.of(survey);
         return new ClusterStatus(members, List.copyOf(unreachable), busy,
-                pendingRoles.stream().filter(m -> m.pendingRole() != null).toList(), Why.reportedLeader(survey).orElse(null), clusters);
+                pendingRoles.stream().filter(m -> m.pendingRole() != null).toList(), Why.reportedLeader(survey).orElse(null), clusters,
+                margin.report().orElse(null), margin.drained());
     }
 
     /// The members without a status. The leader's may have come through a follower.

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.view;
 
+import dev.raftd.why.MarginReport;
 import java.util.ArrayList;
 import dev.raftd.MemberIds;
 import dev.raftd.api.Member.PendingRole;
@@ -10,7 +11,9 @@ import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.Style;
 import dev.raftd.ctl.output.TextTable;
+import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The members and their roles.
 public final class MembersView {
@@ -39,6 +42,18 @@ public final class MembersView {
             if (member.pendingRole() != null) {
                 out.message(Printable.line(MemberIds.member(member.id()) + " " + pendingRole(member.pendingRole())));
             }
+        }
+    }
+
+    public static void drained(Collection<Long> ids, LineOutput out) {
+        ids.forEach(id -> out.message(Style.BAD, MemberIds.member(id) + " is drained; a restart or 'raftctl members drain --cancel "
+                + MemberIds.text(id) + "' ends that"));
+    }
+
+    /// Prints nothing if the margin is unknown.
+    public static void margin(@Nullable MarginReport margin, LineOutput out) {
+        if (margin != null) {
+            out.message(margin.absent().isEmpty() ? Style.PLAIN : Style.BAD, Printable.line("margin: " + margin.sentence()));
         }
     }
 

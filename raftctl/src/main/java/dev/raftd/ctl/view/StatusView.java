@@ -3,6 +3,7 @@ package dev.raftd.ctl.view;
 import dev.raftd.MemberIds;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.Capacity;
+import dev.raftd.api.Placement;
 import dev.raftd.api.StateName;
 import dev.raftd.api.StatusResponse.LastCommit;
 import dev.raftd.api.StatusResponse.PeerStatus;
@@ -71,6 +72,8 @@ public final class StatusView {
         }
         alarms(status, out);
         MembersView.pendingRoles(status.pendingRoles(), out);
+        MembersView.drained(status.drained(), out);
+        MembersView.margin(status.margin(), out);
         processes(status.members(), out);
         store(status, out);
         CopyView.line(status, out);
@@ -105,15 +108,28 @@ public final class StatusView {
 
     private static void processes(List<StatusResponse> members, LineOutput out) {
         out.line("");
-        TextTable table = new TextTable("ID", "VERSION", "UPTIME", "DISK FREE", "DISK USED");
+        boolean isPlaced = members.stream().map(StatusView::placement).anyMatch(p -> !p.zone().isEmpty() || p.leaderPriority() != 0);
+        TextTable table = isPlaced
+                ? new TextTable("ID", "VERSION", "UPTIME", "DISK FREE", "DISK USED", "ZONE", "PRIORITY")
+                : new TextTable("ID", "VERSION", "UPTIME", "DISK FREE", "DISK USED");
         for (StatusResponse member : members) {
             Capacity capacity = member.capacity();
-            table.row(Long.toUnsignedString(member.self().id()), Printable.line(member.self().version()),
+            List<Object> cells = new ArrayList<>(List.of(Long.toUnsignedString(member.self().id()), Printable.line(member.self().version()),
                     DurationText.of(member.uptimeMillis()),
                     member.disk().freeBytes() < 0 ? "-" : ViewText.bytes(member.disk().freeBytes()),
-                    capacity == null ? "-" : ViewText.bytes(capacity.disk().usedBytes()));
+                    capacity == null ? "-" : ViewText.bytes(capacity.disk().usedBytes())));
+            if (isPlaced) {
+                Placement placement = placement(member);
+                cells.addAll(List.of(placement.zone().isEmpty() ? "-" : Printable.line(placement.zone()), placement.leaderPriority()));
+            }
+            table.row(cells.toArray());
         }
         out.table(table);
+    }
+
+    private static Placement placement(StatusResponse member) {
+        long id = member.self().id();
+        return member.placements().stream().filter(placement -> placement.id() == id).findFirst().orElse(Placement.unknown(id));
     }
 
     /// Prints the store's size and the total number of watches. The size appears once, because all members have the same store.

@@ -239,7 +239,7 @@ class CommandsTest {
                 2   voter  no      http://127.0.0.1:2382  -
                 """);
         assertThat(run("members", "add", "4=http://127.0.0.1:2680", "--learner").status()).isZero();
-        assertThat(sent(1)).isEqualTo("{\"id\":4,\"peerUrl\":\"http://127.0.0.1:2680\",\"learner\":true}");
+        assertThat(sent(2)).isEqualTo("{\"id\":4,\"peerUrl\":\"http://127.0.0.1:2680\",\"learner\":true}");
         assertThat(run("members", "promote", "4").status()).isZero();
         assertThat(run("members", "remove", "4", "--yes", "-o", "json").out())
                 .isEqualTo("{\"clusterId\":\"c1\",\"index\":9,\"members\":[],\"note\":null}\n");
@@ -378,6 +378,7 @@ class CommandsTest {
                     4   unreachable     -  -         -         -       -  -                 -        -    -
                     member 3: %s: connection refused
                     member 4: it has not announced a client URL
+                    margin: no more voter may fail; member 2 lags by 21 entries
 
                     ID  VERSION  UPTIME  DISK FREE  DISK USED
                     1   0.1.0    1 s     5.0 GiB    -
@@ -409,8 +410,9 @@ class CommandsTest {
             member.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 2, 120, 118, other, differs), members));
             Run run = run("status");
             assertThat(run.status()).isZero();
-            assertThat(run.out().lines().skip(3).limit(3)).containsExactly("ALARM data_missing on member 1: line\\nbreak; look",
-                    "ALARM state_differs on members 1, 2: member 3 differs; replace member 3", "");
+            assertThat(run.out().lines().skip(3).limit(4)).containsExactly("ALARM data_missing on member 1: line\\nbreak; look",
+                    "ALARM state_differs on members 1, 2: member 3 differs; replace member 3",
+                    "margin: no more voter may fail; member 2 lags by 21 entries", "");
             assertThat(run("status", "-o", "json").out())
                     .contains("{\"code\":\"state_differs\",\"detail\":\"member 3 differs\",\"next\":\"replace member 3\"}]");
         }

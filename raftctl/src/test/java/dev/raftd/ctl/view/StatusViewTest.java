@@ -10,6 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +22,7 @@ class StatusViewTest {
         long committed = 123_456_789_012L;
         StatusView.print(new ClusterStatus(LongStream.rangeClosed(1, 9)
                 .mapToObj(i -> Samples.status(1_000_000_000 + i, 1_000_000_001, committed, committed - i)).toList(), List.of(), List.of(),
-                List.of(), null, List.of()), out);
+                List.of(), null, List.of(), null, new TreeSet<>()), out);
         List<String> lines = bytes.toString(StandardCharsets.UTF_8).lines().toList();
         assertThat(lines).hasSizeGreaterThan(10).allMatch(line -> line.length() <= 80);
         assertThat(lines.getFirst()).contains("ID", "ROLE", "TERM", "COMMITTED", "APPLIED", "LAG");
@@ -32,7 +33,9 @@ class StatusViewTest {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         LineOutput out = new LineOutput(new PrintStream(bytes, false, StandardCharsets.UTF_8), false, () -> 200);
         List<BusyMember> busy = List.of(new BusyMember(2, "StateFollower", 3, 0), new BusyMember(9, "StateFollower", 3, 0));
-        StatusView.print(new ClusterStatus(List.of(Samples.status(1, 0, 5, 5)), List.of(), busy, List.of(), null, List.of()), out);
+        StatusView.print(
+                new ClusterStatus(List.of(Samples.status(1, 0, 5, 5)), List.of(), busy, List.of(), null, List.of(), null, new TreeSet<>()),
+                out);
         assertThat(bytes.toString(StandardCharsets.UTF_8))
                 .contains("no leader is known: 2 of 2 voters answer, an election needs 2; run 'raftctl why' for the reason");
     }
@@ -45,7 +48,7 @@ class StatusViewTest {
 
     private static List<String> lines(StatusResponse... members) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        StatusView.print(new ClusterStatus(List.of(members), List.of(), List.of(), List.of(), null, List.of()),
+        StatusView.print(new ClusterStatus(List.of(members), List.of(), List.of(), List.of(), null, List.of(), null, new TreeSet<>()),
                 new LineOutput(new PrintStream(bytes, false, StandardCharsets.UTF_8), false));
         return bytes.toString(StandardCharsets.UTF_8).lines().toList();
     }

@@ -8,6 +8,7 @@ import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.HealthBody;
 import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.client.RequestTarget;
 import java.util.List;
 import java.util.Optional;
 
@@ -37,6 +38,17 @@ public final class HealthClient {
     public void drain(Endpoint member) throws RequestException {
         cluster.with(List.of(member), cluster.timeout())
                 .send(ApiRequest.idempotent("POST", Paths.DRAIN, new byte[0], Void.class));
+    }
+
+    /// Drains one member until it restarts or the drain is cancelled. The drain of release 0.6.0 expires anyway.
+    public DrainResponse drainUntilRestart(Endpoint member) throws RequestException {
+        String target = new RequestTarget(Paths.DRAIN).parameter(Paths.LASTING, true).toString();
+        return cluster.with(List.of(member), cluster.timeout())
+                .send(ApiRequest.idempotent("POST", target, new byte[0], DrainResponse.class));
+    }
+
+    public void cancelDrain(Endpoint member) throws RequestException {
+        cluster.with(List.of(member), cluster.timeout()).send(ApiRequest.idempotent("DELETE", Paths.DRAIN, null, Void.class));
     }
 
     /// Succeeds if the member is a voter with a quorum. Needs no permission.

@@ -1,18 +1,22 @@
 package dev.raftd.ctl.command.cluster;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.membership.MembersSurvey;
+import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.Configured;
 import dev.raftd.ctl.session.Invocation;
 import dev.raftd.ctl.view.EtcdctlJson;
 import dev.raftd.ctl.view.MembersView;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine;
 
-@Command(name = "members", description = {"Lists the members. Subcommands add, replace, promote and remove them.",
+@Command(name = "members", description = {"Lists the members. Subcommands add, replace, promote, drain and remove them.",
         "The list includes members that are down; 'raftctl status' shows which ones respond."}, synopsisSubcommandLabel = "[COMMAND]")
 public final class MembersCommand implements Callable<Integer>, Configured {
     private final Invocation invocation;
@@ -28,6 +32,8 @@ public final class MembersCommand implements Callable<Integer>, Configured {
         self.addSubcommand("replace", new MembersReplaceCommand(invocation));
         self.addSubcommand("promote", new MembersPromoteCommand(invocation));
         self.addSubcommand("remove", new MembersRemoveCommand(invocation));
+        self.addSubcommand("can-stop", new MembersCanStopCommand(invocation));
+        self.addSubcommand("drain", new MembersDrainCommand(invocation));
         self.addSubcommand("shrink", new MembersShrinkCommand(invocation));
     }
 
@@ -37,7 +43,15 @@ public final class MembersCommand implements Callable<Integer>, Configured {
             return invocation.showJson(EtcdctlJson.of(invocation.gateway().members()));
         }
         MembersResponse answer = MembersSurvey.collect(invocation.cluster());
-        return invocation.showNamed(answer, answer.members(), MembersView::print);
+        return invocation.showNamed(new MemberList(answer, MembersSurvey.drained(invocation.cluster())), answer.members(),
+                MemberList::print);
+    }
+
+    private record MemberList(@JsonUnwrapped MembersResponse answer, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Long> drained) {
+        void print(LineOutput out) {
+            MembersView.print(answer, out);
+            MembersView.drained(drained, out);
+        }
     }
 
     @Command(name = "list", description = "Lists the members.")

@@ -18,6 +18,7 @@ import dev.raftd.ctl.survey.OverwrittenSurvey;
 import dev.raftd.ctl.survey.WhyReport;
 import dev.raftd.ctl.view.CauseExplanation;
 import dev.raftd.ctl.view.ClusterStatus;
+import dev.raftd.ctl.view.MembersView;
 import dev.raftd.ctl.view.StatusView;
 import dev.raftd.ctl.view.WatchReport;
 import dev.raftd.ctl.view.WhyView;
@@ -26,6 +27,8 @@ import dev.raftd.why.ClusterEvidence;
 import dev.raftd.why.Diagnosis;
 import dev.raftd.why.HealthCheck;
 import dev.raftd.why.LostEntries;
+import dev.raftd.why.Margin;
+import dev.raftd.why.MarginReport;
 import dev.raftd.why.Why.WhyQuestion;
 import dev.raftd.why.Why;
 import java.time.LocalDateTime;
@@ -92,8 +95,10 @@ public final class WhyCommand implements Callable<Integer> {
         this.invocation = invocation;
     }
 
-    /// @param term of the entry at INDEX
-    private record ReportWithTerm(@JsonUnwrapped WhyReport report, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long term) {}
+    /// @param term   of the entry at INDEX
+    /// @param margin null for a question about one entry or about reads, and if the leader did not answer
+    private record FullReport(@JsonUnwrapped WhyReport report, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long term,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable MarginReport margin) {}
 
     /// Cause codes for completion.
     static final class Codes implements Iterable<String> {
@@ -139,8 +144,10 @@ public final class WhyCommand implements Callable<Integer> {
         }
         WhyReport report = WhyReport.of(diagnosis, evidence, cluster, survey.liveEndpoints());
         long term = LostEntries.currentTerm(evidence);
-        return invocation.showNamed(new ReportWithTerm(report, term == 0 ? null : term), evidence, (_, out) -> {
+        MarginReport margin = question instanceof WhyQuestion.Newest ? Margin.of(evidence).report().orElse(null) : null;
+        return invocation.showNamed(new FullReport(report, term == 0 ? null : term, margin), evidence, (_, out) -> {
             report.print(question, out);
+            MembersView.margin(margin, out);
             if (!evidence.evidence().isEmpty()) {
                 StatusView.slowWatches(ClusterStatus.of(evidence), out);
             }

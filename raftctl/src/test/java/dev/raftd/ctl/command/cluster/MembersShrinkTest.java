@@ -81,7 +81,7 @@ final class MembersShrinkTest {
         state(four, FOUR, FOUR);
         state(four, FOUR, FOUR);
         state(list(THREE, 1), THREE, THREE);
-        member.on("POST " + Paths.DRAIN, new DrainResponse(true));
+        member.on("POST " + Paths.DRAIN, new DrainResponse(true, false));
         acceptRemovals();
         assertThat(shrink("--yes", "--drain=1ms").status()).isZero();
         assertThat(changes()).containsExactly("POST " + Paths.DRAIN, "DELETE /v1/members/4");

@@ -152,6 +152,7 @@ public final class Raftd implements StartHost.Attempt {
         MemberParts parts = member.parts;
         Replica replica = parts.replica;
         ClientServer clients = started.add(parts.clientPort(data.owned.disk(), host.tls));
+        clients.onDeparture(replica.placements()::setDrained);
         atStop(clients::awaitQuiet);
         host.addresses.selfSign(data.owned.disk());
         host.addresses.listen(parts.transport(), clients);
@@ -179,7 +180,7 @@ public final class Raftd implements StartHost.Attempt {
         tasks.start(parts.registry);
 
         atStop(clients::drain);
-        StopSignal.onSignal(() -> stopAfterSignal(parts.transport().peerUrls()));
+        StopSignal.onSignal(() -> stopAfterSignal(replica, parts.transport().peerUrls()));
         onListening.accept("raftd " + config.id() + " ready: cluster " + Identity.hex(identity.clusterId()) + ", clients "
                 + config.listeners().advertised().getFirst().url() + ", peers " + config.listeners().peers().getFirst().url() + ", data "
                 + config.storage().dataDir());
@@ -224,8 +225,9 @@ public final class Raftd implements StartHost.Attempt {
     }
 
     /// Handles SIGTERM and SIGINT: transfers leadership, answers pending requests and flushes the log.
-    private void stopAfterSignal(Collection<String> peerUrls) {
+    private void stopAfterSignal(Replica replica, Collection<String> peerUrls) {
         LOG.info("stopping");
+        StopWarning.log(replica.inspection());
         ServiceManager.notify("STOPPING=1");
         ServiceManager.finalStatus("stopping");
         stop(_ -> exit.reportStopped(peerUrls));

@@ -39,10 +39,10 @@ public final class MemberGate {
         guard.run(caller, Action.Administration.CHANGE_MEMBERS, reply, requests -> requests.preview(change, reply));
     }
 
-    /// Runs `begin` if the caller may send this member's clients elsewhere. Every member serves this call.
-    public void drain(Caller caller, Runnable begin, Reply<Boolean> reply) {
-        guard.administer(caller, Action.Administration.CHANGE_MEMBERS, "drain this member", reply, (_, audited) -> {
-            begin.run();
+    /// Runs `change` if the caller may send this member's clients elsewhere. Every member serves this call.
+    public void drain(Caller caller, String description, Runnable change, Reply<Boolean> reply) {
+        guard.administer(caller, Action.Administration.CHANGE_MEMBERS, description, reply, (_, audited) -> {
+            change.run();
             audited.ok(true);
         });
     }

@@ -86,7 +86,8 @@ final class DiagnosticsReporter {
         }
         LogReader.LogRange range = log.range(raft, lowestMatch(status) + 1, 0, LAG_ENTRIES_MAX);
         return () -> evidence(observed,
-                new LoopEvidence(status, election, leading(diagnostics, diagnostics.leading(), lags(status, range), observed), waiting,
+                new LoopEvidence(status, election, leading(diagnostics, diagnostics.leading(), lags(status, entries(range)), observed),
+                        waiting,
                         entry));
     }
 
@@ -96,13 +97,18 @@ final class DiagnosticsReporter {
     Evidence sampledEvidence(RawNode raft, Observation observed, StatusResponse status, WaitingRequests waiting) {
         growth.add(logEnd(observed, status));
         boolean follows = raft.diagnostics().leading() == null && observed.view().leader() != 0;
-        return follows ? null : evidenceWithoutLags(raft, observed, status, waiting);
+        return follows ? null : evidenceWithLags(raft, observed, status, waiting, List.of());
     }
 
-    Evidence evidenceWithoutLags(RawNode raft, Observation observed, StatusResponse status, WaitingRequests waiting) {
+    /// Has the number and the age of the entries that each member lacks, but not their size, which would require a disk read.
+    Evidence evidenceWithoutSizes(RawNode raft, Observation observed, StatusResponse status, WaitingRequests waiting) {
+        return evidenceWithLags(raft, observed, status, waiting, lags(status, List.of()));
+    }
+
+    private Evidence evidenceWithLags(RawNode raft, Observation observed, StatusResponse status, WaitingRequests waiting, List<Lag> lags) {
         Diagnostics diagnostics = raft.diagnostics();
         Election election = election(diagnostics, raft.term(status.log().lastIndex()));
-        LeaderEvidence leading = diagnostics.leading() == null ? null : leading(diagnostics, diagnostics.leading(), List.of(), observed);
+        LeaderEvidence leading = diagnostics.leading() == null ? null : leading(diagnostics, diagnostics.leading(), lags, observed);
         return evidence(observed, new LoopEvidence(status, election, leading, waiting, null));
     }
 
@@ -180,9 +186,9 @@ final class DiagnosticsReporter {
         }
     }
 
-    private List<Lag> lags(StatusResponse status, LogReader.LogRange range) {
+    private List<Lag> lags(StatusResponse status, List<LogEntry> missing) {
         Map<Long, Integer> sizes = new TreeMap<>();
-        entries(range).forEach(e -> sizes.put(e.index(), e.sizeBytes()));
+        missing.forEach(e -> sizes.put(e.index(), e.sizeBytes()));
         long last = status.log().lastIndex();
         return status.peers().stream().filter(p -> p.match() < last).map(p -> {
             List<Integer> missingSizes = sizes.entrySet().stream().filter(e -> e.getKey() > p.match()).map(Map.Entry::getValue).toList();

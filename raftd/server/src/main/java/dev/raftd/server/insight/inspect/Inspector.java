@@ -79,6 +79,8 @@ public final class Inspector implements Inspection {
     private volatile @Nullable StatusResponse lastStatus;
     /// The evidence at the last sample; null if this member followed a leader.
     private volatile @Nullable Evidence lastEvidence;
+    /// The evidence at the last sample, for the margin's metric; null unless this member was the leader.
+    private volatile @Nullable Evidence lastLeaderEvidence;
 
     /// @param background runs tasks that may read from the disk
     /// @param clock      wall-clock time, for display only
@@ -104,6 +106,7 @@ public final class Inspector implements Inspection {
     public void exportTo(PrometheusRegistry registry) {
         new ReplicaMetrics(registry, member::observe, instruments, nanoTime);
         new ProgressMetrics(registry, () -> lastStatus, member::observe, progress);
+        MarginMetrics.register(registry, () -> lastLeaderEvidence);
         new IncidentMetrics(registry, incidents, watch, clientIncidents);
     }
 
@@ -141,6 +144,7 @@ public final class Inspector implements Inspection {
                             counters.commits.count.sum(), counters.commits.totalNanos.sum()));
             lastStatus = status;
             lastEvidence = diagnostics.sampledEvidence(raft, now, status, member.waiting());
+            lastLeaderEvidence = now.view().leads() ? diagnostics.evidenceWithoutSizes(raft, now, status, member.waiting()) : null;
         });
     }
 
@@ -165,7 +169,7 @@ public final class Inspector implements Inspection {
     /// The evidence for the simulation, without the sizes of missing entries. Like [#sampleNow], it does not change the run.
     public Evidence evidenceNow(RawNode raft) {
         Observation observed = member.observe();
-        return diagnostics.evidenceWithoutLags(raft, observed, statusReporter.status(raft, observed), member.waiting());
+        return diagnostics.evidenceWithoutSizes(raft, observed, statusReporter.status(raft, observed), member.waiting());
     }
 
     /// The shortage of memory or processor time at the last sample, null if there was none. Call it on the thread that calls

@@ -25,6 +25,7 @@ final class ProgressMetrics {
         gauge("raftd_term", "Term of this member", s -> s.raft().term());
         gauge("raftd_is_leader", "1 if this member is the leader", s -> s.raft().role().equals("StateLeader") ? 1 : 0);
         gauge("raftd_is_learner", "1 if this member is a learner", s -> s.config().learners().contains(s.self().id()) ? 1 : 0);
+        gauge("raftd_voters", "Number of voters", s -> s.config().voters().size());
         gauge("raftd_last_index", "Index of the last entry in the log", s -> s.log().lastIndex());
         gauge("raftd_committed_index", "Index of the last committed entry", s -> s.log().committed());
         gauge("raftd_applied_index", "Index of the last applied entry", s -> s.log().applied());

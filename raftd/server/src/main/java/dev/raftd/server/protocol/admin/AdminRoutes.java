@@ -47,6 +47,7 @@ public final class AdminRoutes {
                 Route.get(Paths.RECORD, "record", Access.ROOT, snapshots::record),
                 Route.get(Paths.DRAIN, "draining", Access.ROOT, health::draining),
                 Route.post(Paths.DRAIN, "drain", Access.ROOT, false, health::drain),
+                Route.delete(Paths.DRAIN, "drain_cancel", Access.ROOT, health::cancelDrain),
                 Route.probe(Paths.VERSION, "version", health::version),
                 Route.probe("/debug/vars", "debug_vars", health::debugVars),
                 Route.probe(Paths.METRICS, "metrics", health::metrics).alsoFor(ListenerRole.METRICS),

@@ -2,6 +2,7 @@ package dev.raftd.server.protocol.admin;
 
 import dev.raftd.api.Alarm;
 import dev.raftd.api.DrainResponse;
+import dev.raftd.api.Paths;
 import dev.raftd.condition.Effects;
 import dev.raftd.server.access.gate.Caller;
 import dev.raftd.server.access.gate.Gate;
@@ -76,13 +77,20 @@ final class HealthEndpoint {
         etcdMetrics = new EtcdMetrics(self);
     }
 
-    void drain(ClientRequest request, Exchange exchange) {
-        gate.members().drain(exchange.caller(), departure::begin, exchange.reply(_ -> draining(request, exchange)));
+    void drain(ClientRequest request, Exchange exchange) throws BadRequestException {
+        boolean lasts = request.query(Paths.LASTING).flag(Paths.LASTING);
+        gate.members().drain(exchange.caller(), "drain this member", () -> departure.begin(lasts),
+                exchange.reply(_ -> draining(request, exchange)));
+    }
+
+    void cancelDrain(ClientRequest request, Exchange exchange) {
+        gate.members().drain(exchange.caller(), "cancel the drain of this member", departure::end,
+                exchange.reply(_ -> draining(request, exchange)));
     }
 
     void draining(ClientRequest request, Exchange exchange) {
         exchange.respondLater(200, JsonBodies.MEDIA_TYPE,
-                JsonBodies.bytes(JsonBodies.writer(DrainResponse.class), new DrainResponse(departure.isActive())));
+                JsonBodies.bytes(JsonBodies.writer(DrainResponse.class), departure.state()));
     }
 
     void version(ClientRequest request, Exchange exchange) {

@@ -13,6 +13,8 @@ import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.ClusterEvidence.SilentMember.FailureKind;
 import dev.raftd.why.Diagnosis;
 import dev.raftd.why.HealthCheck;
+import dev.raftd.why.Margin;
+import dev.raftd.why.MarginReport;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.util.ArrayList;
@@ -25,9 +27,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param member   the member that asked
 /// @param severity that of `raftctl why --check`
+/// @param margin   null unless the leader answered
 /// @param causes   those of `raftctl why`, most urgent first
 record Overview(long member, boolean healthy, HealthCheck.Severity severity, String headline, List<Cause> causes,
-        List<MemberState> members) {
+        List<MemberState> members, @Nullable MarginReport margin) {
     /// @param label  how the causes name the member
     /// @param serves whether it answered, and has no condition that takes it out of service
     /// @param status null if the member or its raft loop did not answer
@@ -45,14 +48,15 @@ record Overview(long member, boolean healthy, HealthCheck.Severity severity, Str
                 silent.add(silent(answer));
             }
         }
-        HealthCheck check = HealthCheck.of(new ClusterEvidence(evidence, silent));
+        ClusterEvidence survey = new ClusterEvidence(evidence, silent);
+        HealthCheck check = HealthCheck.of(survey);
         Diagnosis diagnosis = check.diagnosis();
         Member self = own.members().stream().filter(member -> member.id() == own.id()).findFirst()
                 .orElseGet(() -> new Member(own.id(), "", null, true, false, null, null, List.of()));
         List<MemberState> members = Stream.concat(Stream.of(self), answers.stream().map(PeerAnswer::member))
                 .sorted(Comparator.comparing(Member::id, Long::compareUnsigned)).map(member -> state(member, evidence)).toList();
         return new Overview(own.id(), diagnosis.healthy(), check.severity(), diagnosis.headline(),
-                diagnosis.causes().stream().map(Overview::forPeerPort).toList(), members);
+                diagnosis.causes().stream().map(Overview::forPeerPort).toList(), members, Margin.of(survey).report().orElse(null));
     }
 
     private static SilentMember silent(PeerAnswer<Member, Evidence> answer) {

@@ -99,6 +99,11 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         tickTask = Uncaught.reporting(task);
     }
 
+    /// See [Departure#onChange].
+    public void onDeparture(Consumer<Boolean> listener) {
+        context.departure().onChange(listener);
+    }
+
     private void tick() {
         tickTask.run();
         context.gate().tick();

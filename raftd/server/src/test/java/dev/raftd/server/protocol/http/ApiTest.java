@@ -268,6 +268,14 @@ class ApiTest extends ServerTest {
     }
 
     @Test
+    void aLastingDrainEndsWhenItIsCancelled() throws Exception {
+        assertThat(ask("POST /v1/drain?lasting=soon").status()).isEqualTo(400);
+        assertThat(ask("POST /v1/drain?lasting").body()).isEqualTo("{\"draining\":true,\"lasting\":true}");
+        assertThat(ask("DELETE /v1/drain").body()).isEqualTo("{\"draining\":false}");
+        assertThat(ask("GET /readyz").status()).isEqualTo(200);
+    }
+
+    @Test
     void theVersionEndpointReportsAnEtcdVersion() throws Exception {
         assertThat(ask("GET /version").body()).isEqualTo("{\"etcdserver\":\"3.6.14\",\"etcdcluster\":\"3.6.0\"}");
     }

@@ -184,7 +184,7 @@ final class GrpcClientsTest extends ServerTest {
     void aMemberThatIsAboutToLeaveAsksItsClientsToReconnect() throws IOException {
         try (RawHttp2Client client = new RawHttp2Client(port)) {
             client.await(RawHttp2Client.SETTINGS);
-            server.context.departure().begin();
+            server.context.departure().begin(false);
             assertThat(client.await(RawHttp2Client.GOAWAY).errorCode()).isZero();
         }
     }

@@ -41,7 +41,7 @@ function drawLine(level, headline, summary, next) {
     document.title = `${SIGNS[level]} ${visible(headline)} · raftd`;
 }
 
-function draw({member: self, healthy, severity, headline, causes, members}) {
+function draw({member: self, healthy, severity, headline, causes, members, margin}) {
     const leader = members.filter(m => m.status?.role === 'StateLeader').sort((a, b) => b.status.term - a.status.term)[0];
     const answered = members.filter(m => m.answered);
     const isBad = severity === 'CRITICAL' || members.some(m => !m.serves && !m.learner);
@@ -49,13 +49,18 @@ function draw({member: self, healthy, severity, headline, causes, members}) {
     // The diagnosis blames a member only after it has missed some heartbeats.
     const justLost = healthy && members.find(m => !m.answered);
     drawLine(justLost ? 'warning' : healthy ? 'good' : isBad ? 'bad' : 'warning', capitalized(justLost ? `${justLost.label} does not answer` : headline),
-        `${leadership} · ${answered.length} of ${members.length} members connected${copyText(members, leader)}${backupText(leader?.status.backup)}`,
+        `${leadership} · ${answered.length} of ${members.length} members connected${copyText(members, leader)}${backupText(leader?.status.backup)}`
+            + marginText(margin),
         healthy ? '' : causes[0].next);
     const problems = healthy ? [] : causes.filter(cause => cause.code !== 'in_flight');
     drawCauses(problems);
     const tiles = byId('tiles');
     reconcile(tiles, members.map(m => m.label), () => el('li', {}, el('h3'), el('p', {class: 'role'}), el('dl'), el('p', {class: 'cause'})));
     members.forEach((member, i) => drawTile(tiles.children[i], member, member.id === self, leader, problems.find(c => c.member === member.id)));
+}
+
+function marginText(margin) {
+    return margin ? ` · ${visible(margin.sentence)}` : '';
 }
 
 /** Only the leader measures the lag. Without one, the member that has applied the most knows the state best. */
