@@ -77,6 +77,7 @@ final class KubeadmIT {
         for (String late : List.of(prepare, stopApiServer, saveSnapshot, replaceData, startMember, startApiServer, cancel)) {
             assertRefused(late, "is in the state 'finished'");
         }
+        aMemberIsUpgradedOnlyIfTheOthersAreAQuorum();
         anUpgradeKeepsTheMembers();
         aNodeLeavesAndJoinsWithThePatch();
 
@@ -145,6 +146,24 @@ final class KubeadmIT {
             node.await("curl -fks https://127.0.0.1:6443/readyz");
         }
         assertThat(paste(first(), check)).doesNotContain(RAFTD).startsWith("API server: ok\nNAME").contains("node1 runs etcd");
+    }
+
+    private void aMemberIsUpgradedOnlyIfTheOthersAreAQuorum() throws Exception {
+        String upgrade = block("Upgrade raftd", 0);
+        String image = upgrade.substring(upgrade.lastIndexOf(' ')).strip();
+        String findImage = "$(ctr -n k8s.io images ls -q | grep raftd:99.0.0-raftd)";
+        first().shell("ctr -n k8s.io images tag " + findImage + " docker.io/library/" + image);
+        String manifest = MANIFESTS + "/etcd.yaml";
+        nodes.getLast().shell("mv " + manifest + " .");
+        nodes.getLast().await("! pgrep -x java");
+        assertRefused("WAIT_SECONDS=5 " + upgrade, "cannot stop now");
+        nodes.getLast().shell("mv etcd.yaml " + manifest);
+        String process = first().shell("pgrep -x java");
+        assertThat(paste(first(), upgrade)).contains("is drained", "node1 runs " + image);
+        assertThat(first().shell("pgrep -x java")).isNotEqualTo(process);
+        for (KubernetesNode node : nodes) {
+            node.await("curl -fks https://127.0.0.1:6443/readyz");
+        }
     }
 
     private void anUpgradeKeepsTheMembers() throws Exception {

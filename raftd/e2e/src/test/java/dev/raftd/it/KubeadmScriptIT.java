@@ -24,6 +24,8 @@ final class KubeadmScriptIT {
             prepared  | prepare $D raftd raftd:1    | 1 | the tag must begin with 99.0.0-
             prepared  | prepare $D etcd a:99.0.0-b  | 1 | and only for raftd
             prepared  | prepare $D etcd 'a&b'       | 1 | 'a&b' is not the name of an image
+            finished  | upgrade $D a:99.0.0-b       | 2 | wrong number of arguments: 'upgrade /
+            finished  | upgrade raftd:0.7.1         | 1 | the tag must begin with 99.0.0-
             prepared  | stop-api $D/mistyped        | 1 | run 'prepare', or correct DIR
             prepared  | replace-data $D             | 1 | run 'stop-api'
             replacing | start-member $D             | 1 | repeat 'replace-data'
