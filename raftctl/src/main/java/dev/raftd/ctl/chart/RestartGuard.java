@@ -1,21 +1,13 @@
 package dev.raftd.ctl.chart;
 
-import dev.raftd.api.Member;
-import dev.raftd.ctl.chart.RestartRules.PodState;
 import dev.raftd.ctl.chart.RestartRules.Verdict;
-import dev.raftd.ctl.client.Attempt;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.service.HealthClient;
-import dev.raftd.ctl.client.service.MemberClient;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
 /// Asks the members for their state, and waits until [RestartRules] permit a restart.
 public record RestartGuard(Cluster cluster, Consumer<String> log) {
@@ -30,20 +22,16 @@ public record RestartGuard(Cluster cluster, Consumer<String> log) {
         List<Endpoint> members = cluster.endpoints().stream().limit(size).toList();
         long startNanos = System.nanoTime();
         while (true) {
-            RestartRules rules = survey(members.stream().map(member -> probe(member.url())).toList());
+            PodSurvey survey = PodSurvey.collect(cluster.with(members, cluster.timeout()), members.stream().map(Endpoint::url).toList());
             long waitedNanos = System.nanoTime() - startNanos;
             boolean isLate = waitedNanos >= patience.toNanos();
-            Verdict verdict = rules.roll();
+            Verdict verdict = survey.rules().roll();
             // an upgrade may be what repairs a cluster without a quorum
             if (verdict == Verdict.PROCEED || (verdict == Verdict.NO_QUORUM && (isLate || waitedNanos >= OUTAGE.toNanos()))) {
                 return;
             }
             if (isLate) {
-                List<String> down = IntStream.range(0, members.size()).filter(i -> rules.voters().get(i) != PodState.SERVING)
-                        .mapToObj(
-                                i -> members.get(i).url() + (rules.voters().get(i) == PodState.UNKNOWN ? " (TLS or the login failed)" : ""))
-                        .toList();
-                throw new HookException("restarting the pods would cost the quorum; not ready: " + String.join(", ", down),
+                throw new HookException("restarting the pods would cost the quorum: " + survey.obstacles(),
                         "nothing was changed; repair what 'raftctl why' reports; if this change is the repair, repeat it without hooks "
                                 + "or with quorumCheck=false, and then delete the broken pod");
             }
@@ -82,40 +70,12 @@ public record RestartGuard(Cluster cluster, Consumer<String> log) {
     }
 
     private Verdict stopVerdict(Endpoint self, List<String> listed) {
-        List<String> voters = listed;
-        try {
-            // the URLs differ only in the ordinal
-            voters = new MemberClient(cluster).list().members().stream().filter(member -> !member.learner())
-                    .sorted(Comparator.comparingInt((Member member) -> member.peerUrl().length()).thenComparing(Member::peerUrl))
-                    .map(member -> Objects.requireNonNullElse(member.clientUrl(), "")).toList();
-        } catch (RequestException e) {
-            log.accept("cannot list the members: " + e.getMessage());
-        }
-        int position = voters.indexOf(self.url());
-        Verdict verdict = position < 0 ? Verdict.PROCEED : survey(voters.stream().map(this::probe).toList()).stop(position);
+        PodSurvey survey = PodSurvey.collect(cluster, listed);
+        int position = survey.urls().indexOf(self.url());
+        Verdict verdict = position < 0 ? Verdict.PROCEED : survey.rules().stop(position);
         if (verdict == Verdict.WAIT) {
-            log.accept("the quorum may depend on this member");
+            log.accept("the quorum may depend on this member: " + survey.obstacles());
         }
         return verdict;
-    }
-
-    private static RestartRules survey(List<CompletableFuture<PodState>> probes) {
-        return new RestartRules(probes.stream().map(CompletableFuture::join).toList());
-    }
-
-    /// @param clientUrl empty for a member that has never run
-    private CompletableFuture<PodState> probe(String clientUrl) {
-        return CompletableFuture.supplyAsync(() -> clientUrl.isEmpty() ? PodState.DOWN : state(new Endpoint(clientUrl)),
-                Thread::startVirtualThread);
-    }
-
-    private PodState state(Endpoint member) {
-        HealthClient health = new HealthClient(cluster);
-        return switch (health.checkServing(member)) {
-            case Attempt.Answered<Void> _ -> health.isDraining(member) ? PodState.LEAVING : PodState.SERVING;
-            case Attempt.RefusedRequest<Void> refused -> refused.problem().status() < 500 ? PodState.UNKNOWN : PodState.DOWN;
-            case Attempt.TlsFailed<Void> _,Attempt.Cancelled<Void> _ -> PodState.UNKNOWN;
-            case Attempt.NotSent<Void> _,Attempt.Lost<Void> _ -> PodState.DOWN;
-        };
     }
 }

@@ -1,12 +1,20 @@
 package dev.raftd.ctl.chart;
 
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Decides whether pods of a StatefulSet can stop without costing the quorum.
+/// Decides which pods of a StatefulSet must wait for a [StopQuestion], and in which order deleted pods stop.
 ///
 /// @param voters the state of each voter, in the order of their ordinals
-public record RestartRules(List<PodState> voters) {
+public record RestartRules(List<PodState> voters, StopQuestion question) {
+    /// Whether the cluster keeps accepting writes without a voter. Voters are named by their positions.
+    public interface StopQuestion {
+        /// @param leaving the voters that may stop at any moment
+        boolean allowsStop(int position, Set<Integer> leaving);
+    }
+
     public enum PodState {
         SERVING,
         /// It serves, but its pod was deleted.
@@ -28,6 +36,12 @@ public record RestartRules(List<PodState> voters) {
         voters = List.copyOf(voters);
     }
 
+    /// Counts the ready pods, for a caller that may not ask `raftctl members can-stop`. It cannot see a voter that lags.
+    public static RestartRules byReadiness(List<PodState> voters) {
+        return new RestartRules(voters, (position, leaving) -> IntStream.range(0, voters.size())
+                .filter(i -> i != position && !leaving.contains(i) && isRunning(voters.get(i))).count() > voters.size() / 2);
+    }
+
     /// Whether the voter at this position may stop now.
     public Verdict stop(int position) {
         if (!survivesAFailure()) {
@@ -36,12 +50,12 @@ public record RestartRules(List<PodState> voters) {
         if (running() < quorum()) {
             return withoutKnownQuorum();
         }
-        List<Integer> others = IntStream.range(0, voters.size()).filter(i -> i != position).boxed().toList();
-        long serving = others.stream().filter(i -> voters.get(i) == PodState.SERVING).count();
         // of two pods that were deleted together, the lower one waits for the higher one
-        long waiting = others.stream().filter(i -> voters.get(i) == PodState.LEAVING && i < position).count();
-        boolean isWholeClusterStopping = serving == 0 && !voters.contains(PodState.UNKNOWN);
-        return isWholeClusterStopping || voters.get(position) == PodState.DOWN || serving + waiting >= quorum()
+        Set<Integer> leaving = IntStream.range(position + 1, voters.size()).filter(i -> voters.get(i) == PodState.LEAVING).boxed()
+                .collect(Collectors.toSet());
+        boolean isWholeClusterStopping = IntStream.range(0, voters.size())
+                .allMatch(i -> i == position || voters.get(i) == PodState.LEAVING || voters.get(i) == PodState.DOWN);
+        return isWholeClusterStopping || voters.get(position) == PodState.DOWN || question.allowsStop(position, leaving)
                 ? Verdict.PROCEED
                 : Verdict.WAIT;
     }
@@ -52,7 +66,8 @@ public record RestartRules(List<PodState> voters) {
         if (running() < quorum()) {
             return withoutKnownQuorum();
         }
-        return !survivesAFailure() || running() > quorum() || voters.getLast() == PodState.DOWN ? Verdict.PROCEED : Verdict.WAIT;
+        boolean canEachStop = IntStream.range(0, voters.size()).allMatch(position -> question.allowsStop(position, Set.of()));
+        return !survivesAFailure() || canEachStop || voters.getLast() == PodState.DOWN ? Verdict.PROCEED : Verdict.WAIT;
     }
 
     private Verdict withoutKnownQuorum() {
@@ -65,7 +80,11 @@ public record RestartRules(List<PodState> voters) {
     }
 
     private long running() {
-        return voters.stream().filter(state -> state == PodState.SERVING || state == PodState.LEAVING).count();
+        return voters.stream().filter(RestartRules::isRunning).count();
+    }
+
+    private static boolean isRunning(PodState state) {
+        return state == PodState.SERVING || state == PodState.LEAVING;
     }
 
     private int quorum() {

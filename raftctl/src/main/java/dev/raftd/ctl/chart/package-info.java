@@ -2,7 +2,8 @@
 ///
 ///     ReleaseRestore ── RestoreSite ── KubernetesSite ── KubernetesApi    a pod per volume runs 'raftd chart-volume'
 ///     ReleaseCertificates ── CertificateRules
-///     RestartRules, FollowGuard, ReleaseGrowth, HelmRevision
+///     RestartGuard ── PodSurvey ── RestartRules                           on the answer of 'raftctl members can-stop'
+///     FollowGuard, ReleaseGrowth, HelmRevision
 ///
 /// 1. A restore runs once for each id. A ConfigMap outside the release and a file on the restored volume both record it.
 /// 2. No old data is moved before every volume was checked and the restored data is complete on its volume.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.ctl.chart.RestartRules.PodState;
 import dev.raftd.ctl.chart.RestartRules.Verdict;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,7 +15,21 @@ final class RestartRulesTest {
             'U', PodState.UNKNOWN);
 
     private static RestartRules pods(String letters) {
-        return new RestartRules(letters.chars().mapToObj(letter -> STATES.get((char) letter)).toList());
+        return RestartRules.byReadiness(states(letters));
+    }
+
+    private static List<PodState> states(String letters) {
+        return letters.chars().mapToObj(letter -> STATES.get((char) letter)).toList();
+    }
+
+    /// For example, because a voter lags.
+    @ParameterizedTest
+    @CsvSource({"SSL, WAIT, WAIT", "SSSSL, WAIT, WAIT", "SSD, PROCEED, PROCEED", "LLL, PROCEED, WAIT", "SL, PROCEED, PROCEED",
+            "DDL, NO_QUORUM, NO_QUORUM"})
+    void aRefusalHoldsUpRunningPodsUnlessWaitingCannotHelp(String letters, Verdict lastPod, Verdict roll) {
+        RestartRules rules = new RestartRules(states(letters), (_, _) -> false);
+        assertThat(rules.stop(letters.length() - 1)).isEqualTo(lastPod);
+        assertThat(rules.roll()).isEqualTo(roll);
     }
 
     @ParameterizedTest
