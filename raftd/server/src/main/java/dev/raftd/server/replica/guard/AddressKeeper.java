@@ -76,6 +76,7 @@ public final class AddressKeeper {
     private volatile long seenTick;
     private boolean hasWarnedOfListener;
     private AddressFiles.@Nullable Note note;
+    private boolean isUnsaved;
 
     /// The replica may still be under construction.
     public AddressKeeper(Replica replica, CrashRecovery.Recovered stored, Place place, Supplier<Network> network) {
@@ -123,7 +124,7 @@ public final class AddressKeeper {
         AddressFiles.Note now = new AddressFiles.Note(place.key, stored, actualUrl(stored, wasDirect, others), wasDirect,
                 !others.isEmpty());
         boolean isNews = !now.equals(note);
-        save(now);
+        save(now, isNews);
         if (!now.hasMoved() || !now.hasPeers()) {
             conditions().clear(Effects.MOVED);
             conditions().clear(Effects.MOVE_CONFIRMED);
@@ -216,16 +217,18 @@ public final class AddressKeeper {
         }
     }
 
-    private void save(AddressFiles.Note now) {
+    /// Tries again until the note is durable, because a member with a repaired id cannot start at another URL without it. Each attempt
+    /// writes a new file, so no failed sync is repeated.
+    private void save(AddressFiles.Note now, boolean isNews) {
+        note = now;
+        isUnsaved |= isNews;
         try {
-            if (!now.equals(note)) {
+            if (isUnsaved) {
                 files.write(now);
-                note = now;
+                isUnsaved = false;
             }
         } catch (StorageException e) {
-            if (e.code() != StorageException.StorageFault.NO_SPACE) {
-                // a failed sync is not repeated
-                note = now;
+            if (isNews && e.code() != StorageException.StorageFault.NO_SPACE) {
                 LOG.warn("{}", e.getMessage());
             }
         }
