@@ -8,6 +8,7 @@ import dev.raftd.simulation.scenarios.FollowSimulation;
 import dev.raftd.simulation.scenarios.LifeCycleSimulation;
 import dev.raftd.simulation.scenarios.RepairSimulation;
 import dev.raftd.simulation.scenarios.Simulation;
+import dev.raftd.simulation.scenarios.SitesSimulation;
 import dev.raftd.simulation.scenarios.SwitchSimulation;
 import dev.raftd.simulation.world.SimOptions;
 import dev.raftd.simulation.world.SimulationResult;
@@ -95,6 +96,7 @@ public final class SimulationRunner {
             case "--backup" -> BackupSimulation.run(next);
             case "--self-repair" -> RepairSimulation.run(next);
             case "--life-cycle" -> LifeCycleSimulation.run(next);
+            case "--sites" -> SitesSimulation.run(next);
             default -> Simulation.run(next, options);
         };
     }

@@ -6,10 +6,12 @@ import dev.raftd.server.replica.host.FatalHandler;
 import dev.raftd.server.replica.storage.LogWriter;
 import dev.raftd.server.store.log.SegmentedLog;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /// The two threads of a replica.
 ///
@@ -103,10 +105,7 @@ public final class ReplicaThreads implements AutoCloseable {
     /// finish a write, the process halts, as it does for any stalled disk.
     @Override
     public void close() {
-        replica.refuseRequests();
-        await(replica.transferLeadership());
-        await(replica.requestsAnswered());
-        await(replica.failRequests());
+        stopSteps(replica).forEach(step -> await(step.get()));
         stopping = true;
         LockSupport.unpark(loop);
         try {
@@ -118,6 +117,15 @@ public final class ReplicaThreads implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// Each step begins when the one before has completed, or has taken too long.
+    static List<Supplier<CompletableFuture<Void>>> stopSteps(Replica replica) {
+        Supplier<CompletableFuture<Void>> leave = () -> {
+            replica.refuseRequests();
+            return replica.transferLeadership();
+        };
+        return List.of(leave, replica::requestsAnswered, replica::failRequests);
     }
 
     private void await(CompletableFuture<Void> done) {

@@ -11,6 +11,8 @@ import dev.raftd.raftpb.Entry;
 import dev.raftd.server.store.kv.StoreState;
 import dev.raftd.server.store.kv.StoreView;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the work of the two [ReplicaThreads] one turn at a time, and allows inspection between turns.
@@ -80,11 +82,21 @@ public final class ReplicaTurns {
         replica.writer.idle();
     }
 
+    /// What [ReplicaThreads#close] does before the threads end.
+    public List<Supplier<CompletableFuture<Void>>> stopSteps() {
+        return ReplicaThreads.stopSteps(replica);
+    }
+
     /// Runs the code behind `raftctl status` and `raftctl why` without changing the run.
     ///
     /// @param index the entry to locate, 0 for none
     public void inspect(long index) {
         replica.inspection().sampleNow(raft, index);
+    }
+
+    /// Notes the end of the log, as the daemon does every second.
+    public void sampleProgress() {
+        replica.inspection().sampleProgressNow(raft);
     }
 
     /// What `raftctl why` would receive.

@@ -29,6 +29,7 @@ final class FailoverCheck {
     private static final int ELECTION_TICKS_MIN = 8;
     private static final int HOPS_PER_TICK_MIN = 8;
     private static final int WRITES = 3;
+    private static final int SPLITS_MAX = 3;
 
     /// Faults that look like the leader's death to some members, or in some respect.
     private enum LinkFault {
@@ -190,10 +191,19 @@ final class FailoverCheck {
         requireLeaderWithin(LeaderFault.SILENCE, startNanos, (isRefused ? 2 * timeoutTicks : timeoutTicks) + 2);
     }
 
-    /// The next timeouts are random, and up to twice as long. Clients may be turned away meanwhile.
-    private void requireLeaderAfterSplit(long startNanos, long limitTicks) {
+    /// The next timeouts are random, and up to twice as long. Clients may be turned away meanwhile. The followers tick together, so equal
+    /// timeouts split the vote again.
+    private void requireLeaderAfterSplit(long startNanos, long firstLimitTicks) {
         world.coverage.hit("failover after a split vote");
-        world.events.run(startNanos + limitTicks * tickNanos, () -> followers.stream().noneMatch(SimProcess::isLeader));
+        long limitTicks = firstLimitTicks;
+        for (int splits = 1; splits <= SPLITS_MAX; splits++) {
+            world.events.run(startNanos + limitTicks * tickNanos, () -> followers.stream().noneMatch(SimProcess::isLeader));
+            long splitTerm = term + splits;
+            if (followers.stream().allMatch(follower -> follower.turns().status().term() <= splitTerm) || splits == SPLITS_MAX) {
+                break;
+            }
+            limitTicks += 2L * world.parameters.electionTicks();
+        }
         world.check(followers.stream().anyMatch(SimProcess::isLeader) || world.events.isStopped(), Rule.FAILOVER,
                 "after a split vote, the followers of term %d elect no leader within %d ticks", term, limitTicks);
     }

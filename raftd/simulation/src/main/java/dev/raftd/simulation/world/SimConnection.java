@@ -1,5 +1,7 @@
 package dev.raftd.simulation.world;
 
+import dev.raftd.raftpb.Message;
+import dev.raftd.server.network.transport.ExpressRules;
 import dev.raftd.server.network.transport.MemoryPort;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -24,6 +26,7 @@ public final class SimConnection {
     private final Wire.Flow flow;
     /// The bytes that were sent and have not arrived.
     private long bufferedBytes;
+    private long arrivedNanos;
     private int scheduledArrivals;
     private boolean broken;
     private boolean isFinishing;
@@ -42,6 +45,7 @@ public final class SimConnection {
         this.onDelivered = onDelivered;
         this.onBroken = onBroken;
         flow = path.wire.new Flow(this::left);
+        arrivedNanos = world.events.nowNanos();
     }
 
     public MemoryPort.Hello hello() {
@@ -70,6 +74,19 @@ public final class SimConnection {
         flow.send(frame);
     }
 
+    /// Sends a copy of the message beside the stream, if the daemon would. The receiver accepts it only while the stream carries bytes.
+    boolean sendCopy(Message m) {
+        if (broken || !ExpressRules.overtakes(m, bufferedBytes)) {
+            return false;
+        }
+        path.travelBeside(() -> to.after(0, () -> {
+            if (!broken && world.events.nowNanos() - arrivedNanos <= Math.max(RunParameters.SECOND, world.parameters.electionNanos())) {
+                to.transport().receiveCopy(m);
+            }
+        }));
+        return true;
+    }
+
     private void left(byte[] bytes) {
         inFlight.add(bytes);
         scheduledArrivals++;
@@ -92,6 +109,7 @@ public final class SimConnection {
             return;
         }
         bufferedBytes -= frame.length;
+        arrivedNanos = world.events.nowNanos();
         deliver(frame);
         if (scheduledArrivals < inFlight.size()) {
             scheduledArrivals++;

@@ -1,5 +1,7 @@
 package dev.raftd.simulation.world;
 
+import dev.raftd.api.Evidence;
+import dev.raftd.api.Placement;
 import dev.raftd.raftpb.Message;
 import dev.raftd.server.network.transport.MemoryPort;
 import dev.raftd.server.network.transport.SendQueue;
@@ -22,6 +24,7 @@ public final class SimLink {
     private final long peer;
     private final String url;
     private final SendQueue queue;
+    final SimEchoes echoes;
     private SimLinkState state = SimLinkState.DOWN;
     private @Nullable SimConnection connection;
     private @Nullable SimConnection previous;
@@ -30,6 +33,8 @@ public final class SimLink {
     private int failures;
     private boolean closed;
     private boolean dropsMessages;
+    /// When the link last went up or down.
+    private long changedNanos;
     private long silentSinceNanos;
     private long lastReceivedNanos;
 
@@ -40,6 +45,19 @@ public final class SimLink {
         this.peer = peer;
         this.url = url;
         queue = new SendQueue(world.parameters.network().queueMessages(), Long.MAX_VALUE);
+        echoes = new SimEchoes(world, from, this);
+        changedNanos = world.events.nowNanos();
+    }
+
+    long peer() {
+        return peer;
+    }
+
+    /// What `raftctl why` would see, without the causes of failures.
+    Evidence.Link evidence() {
+        return new Evidence.Link(peer, url, state == SimLinkState.UP, (world.events.nowNanos() - changedNanos) / RunParameters.MILLIS, 0,
+                "", "", queue.size(), world.parameters.network().queueMessages(), -1, -1, Evidence.PacketLoss.NONE, null, null, null, 0,
+                new Evidence.PathEvidence(echoes.roundTripMillis(), 0, null, null));
     }
 
     String url() {
@@ -54,11 +72,14 @@ public final class SimLink {
         return previous;
     }
 
-    private boolean isClosed() {
+    boolean isClosed() {
         return closed || !from.isAlive();
     }
 
     void send(Message m) {
+        if (connection != null && !dropsMessages && connection.sendCopy(m) && queue.isBusy()) {
+            return;
+        }
         if (state == SimLinkState.DOWN || dropsMessages || !queue.offer(m)) {
             world.coverage.hit("message dropped by its sender");
             from.transport().unreachable(peer);
@@ -101,6 +122,7 @@ public final class SimLink {
             finishConnection();
             previous = connection;
             connection = null;
+            changedNanos = now;
             from.transport().unreachable(peer);
             connect();
         }
@@ -115,7 +137,8 @@ public final class SimLink {
         int attemptId = ++attempt;
         MemoryPort.Hello hello = port.hello(peer);
         SimNet.Path path = world.net.pathTo(from.node(), url);
-        path.travel(() -> arrive(path, hello, attemptId));
+        Placement placement = from.replica().placement();
+        path.travel(() -> arrive(path, hello, placement, attemptId));
         world.events.after(world.parameters.electionNanos() + 100_000_000, () -> {
             if (attemptId == attempt && state == SimLinkState.CONNECTING) {
                 disconnected(attemptId);
@@ -123,7 +146,7 @@ public final class SimLink {
         });
     }
 
-    private void arrive(SimNet.Path path, MemoryPort.Hello hello, int attemptId) {
+    private void arrive(SimNet.Path path, MemoryPort.Hello hello, Placement placement, int attemptId) {
         SimProcess to = path.receiverAt(url);
         if (to == null || path.isRefusing()) {
             path.back().travel(() -> disconnected(attemptId));
@@ -135,7 +158,10 @@ public final class SimLink {
                 created[0].fail();
             }
         };
-        to.run(() -> to.transport().open(hello, -1, disconnect, opening -> opened(opening, to, hello, created, attemptId)));
+        to.run(() -> to.transport().open(hello, -1, disconnect, opening -> {
+            opened(opening, to, hello, created, attemptId);
+            to.transport().announced(from, placement);
+        }));
     }
 
     private void opened(MemoryPort.OpenedConnection opening, SimProcess to, MemoryPort.Hello hello, SimConnection[] created,
@@ -149,7 +175,7 @@ public final class SimLink {
         world.observer.connected(from, to);
         to.daemon().accepted(from);
         created[0] = new SimConnection(world, path, to, hello, inbound, this::delivered, () -> disconnected(attemptId));
-        to.transport().accepted(created[0]);
+        to.transport().accepted(from, created[0]);
         path.back().travel(() -> connected(created[0], attemptId));
     }
 
@@ -171,6 +197,8 @@ public final class SimLink {
         from.node().trace("connected to member " + peer);
         connection = created;
         failures = 0;
+        changedNanos = world.events.nowNanos();
+        echoes.connected();
         silentSinceNanos = world.events.nowNanos();
         lastReceivedNanos = silentSinceNanos;
         pump();
@@ -182,6 +210,7 @@ public final class SimLink {
         }
         state = SimLinkState.DOWN;
         from.node().trace("has no connection to member " + peer);
+        changedNanos = connection == null ? changedNanos : world.events.nowNanos();
         previous = connection == null ? previous : connection;
         connection = null;
         queue.refuse();

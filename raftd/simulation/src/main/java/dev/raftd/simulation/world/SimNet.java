@@ -27,6 +27,8 @@ public final class SimNet {
         private final long from;
         private final long to;
         final SeededRandom random;
+        /// Keeps the traffic beside the streams from changing their delays.
+        private final SeededRandom besideRandom;
         final Wire wire = new Wire(world.events);
         private @Nullable Line line;
         private long cutUntilNanos;
@@ -40,6 +42,7 @@ public final class SimNet {
             this.from = from;
             this.to = to;
             random = world.random.fork("path", from << 20 | to);
+            besideRandom = random.fork("beside");
         }
 
         /// Null within a site.
@@ -91,9 +94,9 @@ public final class SimNet {
             return isCut() || clogUntilNanos > world.events.nowNanos();
         }
 
-        long delayNanos() {
+        private long delayNanos(SeededRandom jitter) {
             long slow = slowUntilNanos > world.events.nowNanos() ? 20_000_000 : 0;
-            return slow + latencyNanos() + random.exponential(world.parameters.network().jitterNanos());
+            return slow + latencyNanos() + jitter.exponential(world.parameters.network().jitterNanos());
         }
 
         /// The shortest delay.
@@ -103,7 +106,14 @@ public final class SimNet {
 
         /// Runs an action at the other end after the delay, or later if a fault blocks this direction.
         void travel(Runnable arrival) {
-            world.events.after(delayNanos(), () -> arrive(arrival));
+            world.events.after(delayNanos(random), () -> arrive(arrival));
+        }
+
+        /// Like [#travel], for a small message on a connection of its own. It may be lost.
+        void travelBeside(Runnable arrival) {
+            if (!isAffectedBy(FaultKind.LOSS, besideRandom)) {
+                world.events.after(wire.waitNanos() + delayNanos(besideRandom), () -> arrive(arrival));
+            }
         }
 
         /// Like [#travel], for a single request whose sender soon gives up: a cut or a loss drops it.
@@ -138,8 +148,12 @@ public final class SimNet {
 
         /// Whether a continuous fault affects the current frame.
         boolean isAffectedBy(FaultKind noise) {
+            return isAffectedBy(noise, random);
+        }
+
+        private boolean isAffectedBy(FaultKind noise, SeededRandom dice) {
             // a line carries segments, which TCP neither loses nor reorders
-            return !noiseEnded && line == null && world.parameters.has(noise) && random.perMillion(world.parameters.network().noisePpm());
+            return !noiseEnded && line == null && world.parameters.has(noise) && dice.perMillion(world.parameters.network().noisePpm());
         }
 
         /// The member at the other end, if it serves and its machine still has the URL.

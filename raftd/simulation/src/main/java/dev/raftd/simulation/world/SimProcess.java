@@ -25,11 +25,14 @@ import dev.raftd.server.store.log.Identity;
 import dev.raftd.server.store.log.SegmentedLog;
 import dev.raftd.simulation.disk.SimDisk;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a member: a [SimDaemon] around a replica whose threads are simulated by events.
@@ -52,6 +55,7 @@ public final class SimProcess {
     private final SeededRandom names;
     private @Nullable Identity identity;
     private boolean alive = true;
+    private boolean isStopping;
     private boolean writing;
     private boolean wasReadCorrupted;
     private boolean wroteSinceIdle = true;
@@ -184,7 +188,8 @@ public final class SimProcess {
         return new ReplicaConfig(self,
                 new ReplicaConfig.ReplicaTiming(world.parameters.tickMillis(), world.parameters.electionTicks(),
                         ticks -> ticks + timeouts.below(ticks), world::wallClock),
-                world.parameters.limits(), random.fork("incarnation").nextLong(), logger, ReplicaConfig.JourneyConfig.MINIMAL, store);
+                world.parameters.limits(), random.fork("incarnation").nextLong(), logger, ReplicaConfig.JourneyConfig.MINIMAL, store)
+                .with(world.sites.apply(node.id()));
     }
 
     /// Starts the threads of the loaded replica, and opens the peer port.
@@ -303,6 +308,11 @@ public final class SimProcess {
     /// Schedules a turn of the loop if there may be work.
     public void wakeLoop() {
         loopAt(world.events.nowNanos() + 1_000 + random.below(20_000));
+    }
+
+    /// Like [#wakeLoop], but draws no random number, so that a turn without work leaves the rest of the run unchanged.
+    void nudgeLoop() {
+        loopAt(world.events.nowNanos() + 21_000);
     }
 
     /// Runs a turn of the loop at once, for a caller that cannot wait in virtual time.
@@ -543,6 +553,32 @@ public final class SimProcess {
     public void exit(Throwable cause) {
         announceExit();
         node.failed(cause);
+    }
+
+    /// Begins the shutdown that follows a SIGTERM.
+    public void stop() {
+        if (!isStopping) {
+            isStopping = true;
+            node.trace("begins to stop");
+            continueStop(turns().stopSteps().iterator());
+        }
+    }
+
+    private void continueStop(Iterator<Supplier<CompletableFuture<Void>>> steps) {
+        run(() -> {
+            if (steps.hasNext()) {
+                CompletableFuture<Void> done = steps.next().get();
+                after(2 * world.parameters.electionNanos(), () -> done.complete(null));
+                var _ = done.thenRun(() -> after(0, () -> continueStop(steps)));
+            } else {
+                announceExit();
+                node.kill();
+            }
+        });
+    }
+
+    public boolean isStopping() {
+        return isStopping;
     }
 
     public void announceExit() {

@@ -1,6 +1,7 @@
 package dev.raftd.simulation.world;
 
 import dev.raftd.api.Evidence;
+import dev.raftd.api.Placement;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.network.transport.MemoryPort;
@@ -12,6 +13,7 @@ import dev.raftd.server.replica.storage.SnapshotFiles;
 import dev.raftd.server.store.log.Identity;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,9 @@ public final class SimTransport implements Transport {
     private final MemoryPort port;
     private final TreeMap<Long, SimLink> links = new TreeMap<>();
     private final List<SimConnection> accepted = new ArrayList<>();
+    /// The process of each peer whose stream was accepted last.
+    private final Map<Long, SimProcess> senders = new HashMap<>();
+    private final MessageReceiver inbox = new SimInbox();
     private final Set<Long> snapshotReceivers = new HashSet<>();
     private @Nullable SimConnection feeding;
     private final ArrayDeque<Runnable> blockingCalls = new ArrayDeque<>();
@@ -46,7 +51,7 @@ public final class SimTransport implements Transport {
         directory = new PeerDirectory(process.id(), replica::isRemoved);
         SimDaemon daemon = process.daemon();
         port = new MemoryPort(new TransportConfig(process.id(), Identity.hex(process.identity().clusterId()), "sim"), process.knownPeers(),
-                new SimInbox(), files, daemon, directory, daemon::admit);
+                inbox, files, daemon, directory, daemon::admit);
     }
 
     /// Begins to connect to the peers.
@@ -169,10 +174,20 @@ public final class SimTransport implements Transport {
         }
     }
 
-    /// Not needed in simulations.
+    @Override
+    public long roundTripMillis(long peer) {
+        SimLink link = links.get(peer);
+        return link == null ? -1 : link.echoes.roundTripMillis();
+    }
+
+    @Override
+    public void announce() {
+        links.values().forEach(link -> link.echoes.hurry());
+    }
+
     @Override
     public List<Evidence.Link> links() {
-        return List.of();
+        return links.values().stream().filter(link -> port.isConfigured(link.peer())).map(SimLink::evidence).toList();
     }
 
     void unreachable(long peer) {
@@ -228,9 +243,35 @@ public final class SimTransport implements Transport {
         }
     }
 
-    void accepted(SimConnection connection) {
+    void accepted(SimProcess sender, SimConnection connection) {
+        senders.put(sender.id(), sender);
         accepted.removeIf(SimConnection::isBroken);
         accepted.add(connection);
+    }
+
+    /// Ignores a process that another one has replaced.
+    void announced(SimProcess sender, Placement placement) {
+        if (senders.get(placement.id()) == sender) {
+            boolean isNews = !replica.placements().all().contains(placement);
+            replica.peerAnnounced(placement);
+            if (isNews) {
+                process.nudgeLoop();
+            }
+        }
+    }
+
+    /// Handles a message that has overtaken its stream.
+    void receiveCopy(Message m) {
+        world.coverage.hit("message overtook data");
+        heard(m.from());
+        var _ = inbox.received(m);
+    }
+
+    private void heard(long peer) {
+        SimLink link = links.get(peer);
+        if (link != null) {
+            link.received();
+        }
     }
 
     /// Handles received data.
@@ -238,10 +279,7 @@ public final class SimTransport implements Transport {
     /// @return the reason to close the connection, null if it stays open
     @Nullable
     String feed(SimConnection connection, MemoryPort.Inbound inbound, byte[] bytes) {
-        SimLink link = links.get(inbound.peer());
-        if (link != null) {
-            link.received();
-        }
+        heard(inbound.peer());
         feeding = connection;
         String error = inbound.feed(bytes);
         feeding = null;

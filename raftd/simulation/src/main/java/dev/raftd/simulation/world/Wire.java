@@ -28,6 +28,11 @@ final class Wire {
         return bytesPerSecond != UNLIMITED;
     }
 
+    /// How long a small message on an idle connection waits for the segments of the others.
+    long waitNanos() {
+        return Math.max(0, busyUntilNanos - events.nowNanos());
+    }
+
     /// The sending side of one connection. Its bytes leave in order, so a small message waits for a large one before it.
     final class Flow {
         private final Consumer<byte[]> sent;

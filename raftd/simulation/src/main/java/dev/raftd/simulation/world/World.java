@@ -1,5 +1,6 @@
 package dev.raftd.simulation.world;
 
+import dev.raftd.server.replica.host.ReplicaConfig;
 import dev.raftd.simulation.world.SimulationResult.Violation;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,8 @@ public final class World {
     /// All machines by number, including those of removed members.
     public final TreeMap<Long, SimNode> nodes = new TreeMap<>();
     public Observer observer = Observer.NONE;
+    /// The leader priority and the zone of each machine.
+    public LongFunction<ReplicaConfig.Site> sites = _ -> ReplicaConfig.Site.DEFAULT;
     private boolean faultsEnded;
     /// Counts how often the faults have ended.
     private int faultPhase;

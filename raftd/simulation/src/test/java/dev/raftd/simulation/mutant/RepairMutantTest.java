@@ -6,6 +6,7 @@ import dev.raftd.simulation.scenarios.BackupSimulation;
 import dev.raftd.simulation.scenarios.FollowSimulation;
 import dev.raftd.simulation.scenarios.LifeCycleSimulation;
 import dev.raftd.simulation.scenarios.RepairSimulation;
+import dev.raftd.simulation.scenarios.SitesSimulation;
 import dev.raftd.simulation.scenarios.SwitchSimulation;
 import dev.raftd.simulation.world.SimulationResult;
 import java.io.IOException;
@@ -21,8 +22,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/// Tests the simulations of starts, self-repair, the backup, a copy and its switch: they must find each deliberate bug, by the invariant
-/// that the bug breaks. `-Dmutants.only=REGEX` selects some by name.
+/// Tests the simulations of starts, self-repair, the backup, a copy, its switch and sites: they must find each deliberate bug, by the
+/// invariant that the bug breaks. `-Dmutants.only=REGEX` selects some by name.
 @Tag("full")
 @Tag("soak-mutants")
 class RepairMutantTest {
@@ -137,6 +138,18 @@ class RepairMutantTest {
             Map.entry("countsOnlyKeysAsWrites", new Expected("MAJORITY_SERVES", 104)),
             Map.entry("countsOnlyWritesSinceTheStart", new Expected("MAJORITY_SERVES", 8)));
 
+    private static final Map<String, Expected> EXPECTED_OF_SITES = Map.of(
+            "foundsInTheOrderOfIds", new Expected("FIRST_LEADER", 2),
+            "handsOverToTheHighestId", new Expected("SUCCESSOR", 45),
+            "ignoresPriorities", new Expected("RETURNS", 69),
+            "staysFarAway", new Expected("RETURNS", 2),
+            "transfersAmongEquals", new Expected("FEW_TRANSFERS", 1),
+            "forgivesEveryFailure", new Expected("PROBATION", 69),
+            "hidesADrain", new Expected("DRAINED", 27),
+            "failsRequestsBeforeTheHandover", new Expected("NO_FAILED_CALL", 69),
+            "queuesHeartbeatsBehindEntries", new Expected("KEEPS_TERM", 38),
+            "countsAMemberThatCatchesUp", new Expected("CAN_STOP", 1850));
+
     /// Returns the violated invariant of a seed, or an empty string. Its interface uses only JDK types, which all class loaders share.
     public static final class RepairSeedRunner implements LongFunction<String> {
         @Override
@@ -176,6 +189,19 @@ class RepairMutantTest {
             SimulationResult.Violation violation = LifeCycleSimulation.run(seed).violation();
             return violation == null ? "" : violation.invariant();
         }
+    }
+
+    public static final class SitesSeedRunner implements LongFunction<String> {
+        @Override
+        public String apply(long seed) {
+            SimulationResult.Violation violation = SitesSimulation.run(seed).violation();
+            return violation == null ? "" : violation.invariant();
+        }
+    }
+
+    @TestFactory
+    Stream<DynamicTest> everyMutantOfSitesIsFound() throws IOException {
+        return tests("sites-mutants.txt", new SitesSeedRunner(), EXPECTED_OF_SITES);
     }
 
     @TestFactory

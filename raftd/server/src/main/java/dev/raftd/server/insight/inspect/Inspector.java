@@ -166,6 +166,11 @@ public final class Inspector implements Inspection {
         diagnosis.sample(leads ? diagnostics.sampledEvidence(raft, observed, status, member.waiting()) : evidence.get(), clock.millis());
     }
 
+    /// The part of [#sample] from which the evidence gets the age of missing entries, for the simulation.
+    public void sampleProgressNow(RawNode raft) {
+        progress.add(nanoTime.getAsLong(), raft.logState().lastIndex(), member.observe().disk().log().syncedBytes());
+    }
+
     /// The evidence for the simulation, without the sizes of missing entries. Like [#sampleNow], it does not change the run.
     public Evidence evidenceNow(RawNode raft) {
         Observation observed = member.observe();

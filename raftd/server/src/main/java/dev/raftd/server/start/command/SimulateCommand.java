@@ -66,6 +66,9 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--life-cycle", description = "Simulate starts on lost, damaged and wrong volumes, with and without self-repair, a source and an archive.")
     private boolean lifeCycle;
 
+    @Option(names = "--sites", description = "Simulate several sites with slow links and leader priorities, amid drains, stops and faults.")
+    private boolean sites;
+
     @Spec
     private CommandSpec spec;
 
@@ -94,6 +97,9 @@ final class SimulateCommand implements Callable<Integer> {
         if (backup || selfRepair) {
             return backup ? "--backup" : "--self-repair";
         }
-        return lifeCycle ? "--life-cycle" : "";
+        if (lifeCycle || sites) {
+            return lifeCycle ? "--life-cycle" : "--sites";
+        }
+        return "";
     }
 }
