@@ -16,7 +16,7 @@ public final class EtcdctlJson {
     /// The gateway quotes 64-bit numbers; etcdctl does not.
     private static final Set<String> NUMBERS = Set.of("cluster_id", "member_id", "revision", "raft_term", "create_revision", "mod_revision",
             "lease", "count", "deleted", "ID", "TTL", "grantedTTL", "dbSize", "dbSizeInUse", "dbSizeQuota", "leader", "raftIndex",
-            "raftTerm", "raftAppliedIndex", "authRevision", "memberID");
+            "raftTerm", "raftAppliedIndex", "authRevision", "memberID", "leader_id");
 
     private EtcdctlJson() {}
 
