@@ -23,6 +23,8 @@ public record Absence(long member, AbsenceReason reason, String sentence) {
         UNREACHABLE,
         /// It runs, but is stopping, is stuck, has a full disk, or refuses requests.
         FAULTY,
+        /// Its store is wrong, so it refuses requests, but it still votes and acknowledges.
+        DIVERGED,
         /// It lags or is catching up.
         BEHIND,
         DRAINED,
@@ -52,7 +54,7 @@ public record Absence(long member, AbsenceReason reason, String sentence) {
         Optional<Absence> fault = own == null ? Optional.empty() : fault(own);
         if (leader == null) {
             boolean isReached = own != null
-                    || state.members().stream().anyMatch(e -> ClusterState.link(e, id).filter(Evidence.Link::connected).isPresent());
+                    || state.members().stream().anyMatch(e -> ClusterState.link(e, id).filter(ClusterState::isAlive).isPresent());
             return isReached ? fault : Optional.of(unreachable(state, id));
         }
         boolean isConnected = id == leader.id() || ClusterState.link(leader, id).filter(Evidence.Link::connected).isPresent();
@@ -74,6 +76,8 @@ public record Absence(long member, AbsenceReason reason, String sentence) {
         String predicate;
         if (Effects.any(own, effects -> !effects.isLive())) {
             predicate = "is stopping";
+        } else if (Effects.any(own, Effects::isStoreWrong) && !Effects.any(own, Effects::isWithdrawn) && !own.writer().full()) {
+            return Optional.of(of(own.id(), AbsenceReason.DIVERGED, "has a store that differs"));
         } else if (Effects.any(own, Effects::refuses)) {
             predicate = "refuses requests" + (own.notServingReason() == null ? "" : " (" + own.notServingReason() + ")");
         } else if (own.writer().full() || Effects.any(own, Effects.DISK_FULL::equals)) {

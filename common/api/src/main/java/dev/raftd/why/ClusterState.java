@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of the cluster derived from the evidence: leader, configuration, and which members hear from each other.
 final class ClusterState {
+    /// A peer sends an echo request every second.
+    private static final long ECHO_GAP_MILLIS_MAX = 3_000;
     /// Events that are older than this number of election timeouts do not explain the current state.
     static final int RECENT_TIMEOUTS = 3;
     /// A leader or follower counts as silent after this many missed heartbeats.
@@ -128,6 +130,13 @@ final class ClusterState {
     /// Whether the cause is a member that was stopped on purpose.
     boolean isPlannedStop(Cause cause) {
         return cause.code() == CauseCode.EXITED && exit(cause.member()).filter(exit -> exit.status() == 0).isPresent();
+    }
+
+    /// An idle stream, as between two followers, stays open although its packets are dropped. So the probes beside it must work, too.
+    static boolean isAlive(Evidence.Link link) {
+        Evidence.DescriptorsReport lastEcho = link.path().descriptors();
+        return link.connected() && link.loss().timeouts() == 0
+                && (lastEcho == null || lastEcho.agoMillis() < ECHO_GAP_MILLIS_MAX + 3 * link.roundTripMillis());
     }
 
     static boolean canConnect(Evidence.Link link) {

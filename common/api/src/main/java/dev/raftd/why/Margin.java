@@ -68,7 +68,7 @@ public final class Margin {
 
     /// False for the evidence of a member of another cluster.
     public boolean hasAnswered(Evidence member) {
-        return state.member(member.id()) == member;
+        return member.equals(state.member(member.id()));
     }
 
     /// The id of the leader; 0 unless it has answered.
@@ -240,7 +240,7 @@ public final class Margin {
     }
 
     private boolean connects(long from, long to) {
-        return from == to || ClusterState.link(state.member(from), to).filter(Evidence.Link::connected).isPresent();
+        return from == to || ClusterState.link(state.member(from), to).filter(ClusterState::isAlive).isPresent();
     }
 
     /// For example, `one more failure stops writes`.

@@ -96,8 +96,7 @@ class MarginTest extends ThreeMembers {
     }
 
     @ParameterizedTest
-    @CsvSource({"shutting_down, member 3 is stopping", "directory_lost, member 3 refuses requests (directory_lost)",
-            "state_differs, member 3 refuses requests (state_differs)"})
+    @CsvSource({"shutting_down, member 3 is stopping", "directory_lost, member 3 refuses requests (directory_lost)"})
     void aMemberThatRefusesRequestsIsAbsent(String code, String sentence) {
         three.notServingReason = code;
         assertThat(stop(2).obstacles()).containsExactly(new Absence(3, Absence.AbsenceReason.FAULTY, sentence));
@@ -141,6 +140,29 @@ class MarginTest extends ThreeMembers {
         one.loopAnswers = true;
         answering.forEach(member -> member.lead = 0);
         assertThat(stop(1).sentence()).isEqualTo("member 1 cannot stop now: there is no leader");
+    }
+
+    @Test
+    void aDivergedMemberAllowsNoOtherStopButKeepsTheWritesGoing() {
+        three.notServingReason = "state_differs";
+        assertThat(stop(2).obstacles())
+                .containsExactly(new Absence(3, Absence.AbsenceReason.DIVERGED, "member 3 has a store that differs"));
+        kill(2);
+        assertThat(margin().failuresTolerated()).isZero();
+    }
+
+    @Test
+    void anOpenStreamBetweenFollowersCountsOnlyWhileTheProbesPass() {
+        Evidence.Descriptors files = new Evidence.Descriptors(10, 1_000);
+        two.path(3, new Evidence.PathEvidence(600, 0, null, new Evidence.DescriptorsReport(files, 3_500)));
+        assertThat(stop(1).allowsStop()).as("a distant follower").isTrue();
+        two.path(3, new Evidence.PathEvidence(1, 0, null, new Evidence.DescriptorsReport(files, 3_500)));
+        assertThat(stop(1).allowsStop()).isFalse();
+        two.timeouts = 1;
+        two.link(3, "", "");
+        assertThat(stop(1).allowsStop()).isFalse();
+        assertThat(Margin.of(new ClusterEvidence(List.of(two.evidence()), List.of())).whyQuorumNeeds(2))
+                .contains("member 3 is unreachable");
     }
 
     @Test

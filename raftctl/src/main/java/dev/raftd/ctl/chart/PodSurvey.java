@@ -14,9 +14,12 @@ import dev.raftd.why.StopAnswer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The voters of a release, with the answer of `raftctl members can-stop` for each. That answer needs a leader and a login. Without
 /// either, the readiness of the pods shows whether there is a quorum to protect.
@@ -30,33 +33,44 @@ record PodSurvey(List<String> urls, RestartRules rules, String obstacles) {
 
     /// @param listed the client URLs of all pods, for the case that no member lists the voters
     static PodSurvey collect(Cluster cluster, List<String> listed) {
-        Margin margin;
+        MarginSurvey survey;
         try {
-            margin = MarginSurvey.collect(cluster).margin();
+            survey = MarginSurvey.collect(cluster);
         } catch (CommandException e) {
             List<PodState> states = readiness(cluster, listed);
             RestartRules rules = e.exitCode() == ExitCode.REFUSED ? RestartRules.byReadiness(states) : withoutAnswer(states);
             return new PodSurvey(listed, rules, notReady(listed, states) + e.sentence());
         }
+        Margin margin = survey.margin();
         List<Member> voters = margin.listedMembers().stream().filter(member -> !member.learner()).sorted(BY_ORDINAL).toList();
         List<String> urls = voters.stream().map(member -> Objects.requireNonNullElse(member.clientUrl(), "")).toList();
         if (!margin.isKnown()) {
             List<PodState> states = readiness(cluster, urls);
             return new PodSurvey(urls, withoutAnswer(states), notReady(urls, states) + "no leader reported its state");
         }
-        return new PodSurvey(urls, rules(margin, voters.stream().map(Member::id).toList()), obstacles(margin, voters));
+        Set<Long> held = margin.drained().stream().filter(id -> !isDrainedByHook(cluster, survey.endpoints().get(id)))
+                .collect(Collectors.toSet());
+        return new PodSurvey(urls, rules(margin, voters.stream().map(Member::id).toList(), held), obstacles(margin, voters));
     }
 
-    private static RestartRules rules(Margin margin, List<Long> ids) {
-        return new RestartRules(ids.stream().map(id -> state(margin, id)).toList(), (position, leaving) -> margin
-                .withDrained(leaving.stream().map(ids::get).collect(Collectors.toSet())).canStop(List.of(ids.get(position))).allowsStop());
+    /// The hook's drain expires. An operator's lasts, and does not mean that the pod was deleted.
+    private static boolean isDrainedByHook(Cluster cluster, @Nullable Endpoint member) {
+        return member != null && new HealthClient(cluster).drainOf(member).filter(drain -> !drain.lasting()).isPresent();
     }
 
-    private static PodState state(Margin margin, long id) {
-        if (margin.isOutOfService(id)) {
+    /// @param held the members that an operator has drained
+    private static RestartRules rules(Margin margin, List<Long> ids, Set<Long> held) {
+        return new RestartRules(ids.stream().map(id -> state(margin, id, held)).toList(), (position, leaving) -> {
+            Set<Long> drained = Stream.concat(held.stream(), leaving.stream().map(ids::get)).collect(Collectors.toSet());
+            return margin.withDrained(drained).canStop(List.of(ids.get(position))).allowsStop();
+        });
+    }
+
+    private static PodState state(Margin margin, long id, Set<Long> held) {
+        if (margin.isOutOfService(id) || margin.refusesRequests(id)) {
             return PodState.DOWN;
         }
-        return margin.drained().contains(id) ? PodState.LEAVING : PodState.SERVING;
+        return margin.drained().contains(id) && !held.contains(id) ? PodState.LEAVING : PodState.SERVING;
     }
 
     private static String obstacles(Margin margin, List<Member> voters) {

@@ -35,7 +35,7 @@ public record MemberDrain(Cluster cluster, StopCheck check, Duration grace) {
             }
             long id = before.answer().members().getFirst();
             Margin margin = before.survey().margin();
-            if (margin.isOutOfService(id) && (margin.refusesRequests(id) || !before.survey().endpoints().containsKey(id))) {
+            if (margin.refusesRequests(id) || (margin.isOutOfService(id) && !before.survey().endpoints().containsKey(id))) {
                 return new Drained(id, false, false, margin.leader(), before.answer().margin(),
                         MemberIds.member(id) + " is out of service, and needs no drain; " + before.answer().sentence());
             }

@@ -58,7 +58,12 @@ public final class HealthClient {
 
     /// Whether the member answers that it sends its clients elsewhere.
     public boolean isDraining(Endpoint member) {
+        return drainOf(member).filter(DrainResponse::draining).isPresent();
+    }
+
+    /// Empty if the member does not answer.
+    public Optional<DrainResponse> drainOf(Endpoint member) {
         Attempt<DrainResponse> attempt = cluster.attempt(member, ApiRequest.read(Paths.DRAIN, DrainResponse.class));
-        return attempt instanceof Attempt.Answered<DrainResponse>(DrainResponse answer) && answer.draining();
+        return attempt instanceof Attempt.Answered<DrainResponse>(DrainResponse answer) ? Optional.of(answer) : Optional.empty();
     }
 }

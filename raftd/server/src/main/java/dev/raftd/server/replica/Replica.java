@@ -506,6 +506,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     @Override
     public void unreachable(long peer) {
         node.offer(new Event.PeerUnreachable(peer));
+        peerCalls.unreachable(peer);
     }
 
     @Override

@@ -191,6 +191,19 @@ final class LeaderPlacementTest {
     }
 
     @Test
+    void aMemberThatHasReachedOnlyTheLeaderSinceItsStartDoesNotDeposeIt() {
+        TestCluster cluster = cluster(1, 0, 0, 0, 0, 0, 1);
+        cluster.tick(TIMEOUT);
+        stop(cluster, 5);
+        long leader = cluster.leader();
+        long term = cluster.replica(leader).term();
+        cluster.nodes.keySet().stream().filter(id -> id != leader).forEach(id -> cluster.cut(5, id));
+        cluster.start(5);
+        cluster.tick(10 * TIMEOUT);
+        assertThat(cluster.replica(leader).term()).isEqualTo(term);
+    }
+
+    @Test
     void aDrainedMemberGivesUpItsLeadershipUntilTheDrainEnds() {
         TestCluster cluster = cluster(1, 1, 0, 0, 1);
         cluster.tick(TIMEOUT);

@@ -7,18 +7,13 @@ import dev.raftd.server.base.reply.Reply;
 import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.replica.host.WakeUpBatch;
 import dev.raftd.server.replica.lease.LeaseClock.LeaseTime;
-import dev.raftd.server.replica.pending.KeyWriteReply;
 import dev.raftd.server.replica.requests.PeerCalls;
-import dev.raftd.server.store.kv.StoreRefusal;
-import dev.raftd.server.store.kv.WriteResult;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +33,6 @@ public final class SharedRenewals {
     private static final int BATCHES_MAX = 2;
     /// A batch ends at this size, because only a message of up to 16 KiB overtakes the entries on a busy link.
     private static final int BATCH_BYTES = 12 << 10;
-    /// Only the leader can find this refusal, because only it knows that the lease is overdue.
-    private static final Failure CORRUPT = KeyWriteReply.failure(new WriteResult.WriteRefused(0, StoreRefusal.CORRUPT));
 
     /// This member's side.
     interface LocalLeases {
@@ -106,6 +99,7 @@ public final class SharedRenewals {
     private final long timeoutTicks;
     private final PeerCalls peers;
     private final LocalLeases local;
+    private final ServedRenewals served;
     /// The renewals that wait for the leader or for their next attempt. Guarded by this, like the fields below.
     private final Set<PendingRenewal> waiting = new LinkedHashSet<>();
     /// Those of them that the next batch takes.
@@ -121,45 +115,9 @@ public final class SharedRenewals {
         timeoutTicks = Math.ceilDiv(timeoutMillis, TICK_MILLIS);
         this.peers = peers;
         this.local = local;
-        peers.serve((request, respond) -> serve(RenewalCodec.decode(request), local, respond));
+        served = new ServedRenewals(local);
+        peers.serve((request, respond) -> served.serve(RenewalCodec.decode(request), respond));
     }
-
-    // the leader's side
-
-    private static void serve(List<Renewal> renewals, LocalLeases local, Consumer<byte[]> respond) {
-        long[] results = new long[renewals.size()];
-        AtomicInteger left = new AtomicInteger(results.length + 1);
-        Runnable ended = () -> {
-            if (left.decrementAndGet() == 0) {
-                respond.accept(RenewalCodec.encodeSeconds(results));
-            }
-        };
-        for (int i = 0; i < results.length; i++) {
-            int at = i;
-            Renewal renewal = renewals.get(i);
-            // the follower counts and audits the refusal
-            if (local.refuses(renewal.caller(), renewal.lease())) {
-                results[at] = RenewalCodec.REFUSED;
-                ended.run();
-            } else {
-                local.renew(renewal.caller(), renewal.lease(), result -> {
-                    results[at] = seconds(result);
-                    ended.run();
-                });
-            }
-        }
-        ended.run();
-    }
-
-    private static long seconds(Result<@Nullable LeaseTime> result) {
-        return switch (result) {
-            case Result.Ok<?>(LeaseTime time) -> time.grantedSeconds();
-            case Result.Ok<?> _ -> 0;
-            case Result.Failed<?>(Failure failure) -> failure.equals(CORRUPT) ? RenewalCodec.CORRUPT : RenewalCodec.REFUSED;
-        };
-    }
-
-    // the client's side
 
     /// @param reply receives null if the lease does not exist
     /// @return a task that cancels the renewal, which then gets no answer
@@ -252,7 +210,7 @@ public final class SharedRenewals {
             if (granted >= 0) {
                 pending.answer(new Result.Ok<>(granted == 0 ? null : time(pending, granted)));
             } else if (granted == RenewalCodec.CORRUPT) {
-                pending.answer(new Result.Failed<>(CORRUPT));
+                pending.answer(new Result.Failed<>(ServedRenewals.CORRUPT));
             } else if (wasWaiting[i] && !pending.isOver()) {
                 tryHere(pending);
             }
@@ -273,6 +231,7 @@ public final class SharedRenewals {
 
     /// Must be called every 100 ms.
     void tick() {
+        served.tick();
         for (PendingRenewal pending : advance()) {
             if (!local.isServing()) {
                 tryHere(pending);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,14 @@ record SenderAddresses(TransportConfig config, PeerDialer dialer, PeerDirectory 
     @Override
     public Occupant occupant(String url) {
         return OccupantProbe.ask(dialer, url);
+    }
+
+    /// Asks all at once, because the probes of a handshake must end before its timeout.
+    @Override
+    public Map<String, Occupant> occupants(List<String> urls) {
+        Map<String, CompletableFuture<Occupant>> asked = urls.stream().collect(
+                Collectors.toMap(url -> url, url -> CompletableFuture.supplyAsync(() -> occupant(url), Thread::startVirtualThread)));
+        return asked.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, answer -> answer.getValue().join()));
     }
 
     @Override

@@ -50,7 +50,7 @@
 /// - *HTTP/1.1 chunked streams.* One long POST per direction carries length-prefixed frames. It handles over a million small frames per
 ///   second, and `curl` can talk to it.
 /// - *Signs of life overtake as copies, and only when needed.* etcd always sends them on a second stream, so its leader keeps its term even
-///   if no entry arrives. Here, the first stream carries everything, its end is final, and a member with small writes uses no other.
+///   if no entry arrives. Here, the first stream carries everything, its end is final, and a small write never waits for the other.
 /// - *Echo requests have connections of their own.* They measure the round trip through proxies, find paths that drop large packets, and
 ///   carry the number of open files, which a member without free descriptors could not send on a new connection. A member sends them only
 ///   to a peer that has accepted its stream.

@@ -8,7 +8,8 @@ import org.jspecify.annotations.NullMarked;
 ///
 /// 1. While half of the pool stays free, a new connection gets the largest loan.
 /// 2. The windows grow to at least twice the demand: the largest recent request, or what the client has sent during a long round trip.
-/// 3. While more than half of the pool is in use, each connection returns what it has not needed since the last [#review].
+/// 3. While more than a quarter of the pool is in use, each connection returns what it has not needed since the last [#review]. So idle
+///    connections leave room for new ones.
 @NullMarked
 final class WindowLoan {
     /// Fits the largest request of the default settings.
@@ -71,7 +72,7 @@ final class WindowLoan {
 
     /// Must be called at regular intervals.
     void review() {
-        if (pool.used() > pool.max() / 2) {
+        if (pool.used() > pool.max() / 4) {
             shrinkTo(Math.min(bytes, neededBytes()));
         }
         demandBytes = 0;

@@ -120,6 +120,7 @@ public final class LeaderMonitor implements LeaderFailover.Host {
     }
 
     public void streamEnded(long peer) {
+        placementsChanged();
         failover.streamEnded(peer);
     }
 

@@ -53,9 +53,13 @@ public final class AddressKeeper {
 
         void detour(long member, String url);
 
+        default Map<String, Occupant> occupants(List<String> urls) {
+            return urls.stream().collect(Collectors.toMap(url -> url, this::occupant));
+        }
+
         /// Decides about a sender, and where it is answered from now on.
         default SenderRules.Verdict admit(SenderRules rules) {
-            SenderRules.Verdict verdict = rules.verdict(rules.urlsToAsk().stream().collect(Collectors.toMap(url -> url, this::occupant)));
+            SenderRules.Verdict verdict = rules.verdict(occupants(rules.urlsToAsk()));
             rules.urlAfter(verdict).ifPresent(url -> detour(rules.id(), url));
             return verdict;
         }

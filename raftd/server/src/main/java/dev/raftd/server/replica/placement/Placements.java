@@ -52,7 +52,7 @@ public final class Placements {
                 .sorted(Comparator.comparing(Placement::id, Long::compareUnsigned)).toList();
     }
 
-    /// The order of the voters at the last [#refresh].
+    /// The order of the voters at the last [#refresh]; those without a connection come last.
     public Ranking ranking() {
         return ranking;
     }
@@ -108,10 +108,10 @@ public final class Placements {
         boolean isComplete = peers.stream().filter(connected::contains).allMatch(roundTripsMillis::containsKey);
         long majorityMillis = isComplete ? majorityMillis(needed) : -1;
         synchronized (this) {
-            isFit = mayLead && (majorityMillis < 0 || responding >= needed);
+            isFit = mayLead && (roundTripsMillis.isEmpty() || responding >= needed);
             publish(majorityMillis);
         }
-        rank(voters, peers.stream().filter(connected::contains).toList());
+        rank(peers.stream().filter(connected::contains).toList());
     }
 
     /// @param needed the number of peers that form a majority with this member
@@ -128,10 +128,11 @@ public final class Placements {
         }
     }
 
-    /// A peer that announces nothing campaigns in the order of the ids, and two orders would block each other.
-    private void rank(List<Long> voters, List<Long> connectedVoters) {
+    /// Two different orders would block each other. So a voter that is down does not count, because only some members remember it. And a
+    /// peer that announces nothing campaigns in the order of the ids.
+    private void rank(List<Long> connectedVoters) {
         boolean isShared = !connectedVoters.isEmpty() && announced.keySet().containsAll(connectedVoters);
-        ranking = isShared ? Ranking.of(voters.stream().map(this::of).toList()) : Ranking.BY_ID;
+        ranking = isShared ? Ranking.of(Stream.concat(Stream.of(self), connectedVoters.stream()).map(this::of).toList()) : Ranking.BY_ID;
         isMeasuring = isShared && (own.majorityMillis() < 0 || connectedVoters.stream().anyMatch(id -> of(id).majorityMillis() < 0));
     }
 }

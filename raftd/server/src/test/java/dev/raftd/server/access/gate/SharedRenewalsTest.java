@@ -40,6 +40,8 @@ final class SharedRenewalsTest {
     /// The granted seconds, or an error code.
     private final List<Object> results = new ArrayList<>();
     private long leader = 1;
+    /// The leader does not finish the renewal of this lease.
+    private long waitingLease = -1;
     private boolean expectsLeader = true;
 
     private final class FakeMember implements SharedRenewals.LocalLeases {
@@ -79,6 +81,9 @@ final class SharedRenewalsTest {
         @Override
         public void renew(Caller caller, long lease, Reply<@Nullable LeaseTime> reply) {
             served.add(new Renewal(caller, lease));
+            if (leader == id && lease == waitingLease) {
+                return;
+            }
             if (failure != null) {
                 reply.failed(failure);
             } else if (refuses(caller, lease) || leader != id) {
@@ -123,6 +128,43 @@ final class SharedRenewalsTest {
         for (int i = 0; i < count; i++) {
             follower.renewals.tick();
         }
+    }
+
+    @Test
+    void aRenewalThatWaitsForACommitDoesNotHoldUpItsBatch() {
+        waitingLease = 2;
+        try (WakeUpBatch _ = WakeUpBatch.open()) {
+            renew(1);
+            renew(2);
+        }
+        deliver();
+        for (int i = 0; i < 3; i++) {
+            atLeader.renewals.tick();
+        }
+        deliver();
+        assertThat(results).containsExactly(10L);
+        waitingLease = -1;
+        tick(1);
+        deliver();
+        assertThat(results).containsExactly(10L, 20L);
+    }
+
+    @Test
+    void aBatchThatABrokenLinkHasDroppedIsRepeatedAtTheNextTick() {
+        renew(1);
+        wire.clear();
+        follower.calls.unreachable(1);
+        tick(1);
+        deliver();
+        assertThat(results).containsExactly(10L);
+    }
+
+    @Test
+    void aBatchThatArrivesTwiceRenewsOnce() {
+        renew(1);
+        wire.add(wire.element());
+        deliver();
+        assertThat(atLeader.served).hasSize(1);
     }
 
     @Test

@@ -43,6 +43,12 @@ final class WindowLoanTest {
     }
 
     @Test
+    void idleConnectionsLeaveRoomForANewOne() {
+        connect(1_000).forEach(WindowLoan::review);
+        assertThat(largest(connect(1))).isEqualTo(1);
+    }
+
+    @Test
     void anIdleConnectionKeepsItsLoanWhileNoOtherNeedsIt() {
         List<WindowLoan> idle = connect(2);
         idle.forEach(WindowLoan::review);
