@@ -124,7 +124,7 @@ class MarginTest extends ThreeMembers {
 
     @Test
     void aVoterThatOnlyTheLeaderHearsCountsForTheMarginButAllowsNoStop() {
-        answering.remove(three);
+        answering.removeIf(member -> member.evidence().id() == 3);
         silent.add(silent(3, FailureKind.UNREACHABLE));
         assertThat(margin().failuresTolerated()).isEqualTo(1);
         assertThat(stop(3).allowsStop()).isTrue();
@@ -257,7 +257,7 @@ class MarginTest extends ThreeMembers {
         three.placements = List.of(Placement.unknown(3));
         one.placements = List.of(drained);
         assertThat(margin().drained()).isEmpty();
-        answering.remove(three);
+        answering.removeIf(member -> member.evidence().id() == 3);
         assertThat(margin().drained()).containsExactly(3L);
         kill(3);
         assertThat(margin().drained()).isEmpty();
