@@ -208,7 +208,7 @@ public final class SharedRenewals {
             PendingRenewal pending = batch.renewals.get(i);
             long granted = seconds == null ? RenewalCodec.REFUSED : seconds[i];
             if (granted >= 0) {
-                pending.answer(new Result.Ok<>(granted == 0 ? null : time(pending, granted)));
+                pending.answer(new Result.Ok<@Nullable LeaseTime>(granted == 0 ? null : time(pending, granted)));
             } else if (granted == RenewalCodec.CORRUPT) {
                 pending.answer(new Result.Failed<>(ServedRenewals.CORRUPT));
             } else if (wasWaiting[i] && !pending.isOver()) {
