@@ -1,5 +1,6 @@
 package dev.raftd.simulation.world;
 
+import dev.raftd.api.Evidence;
 import dev.raftd.api.Placement;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -10,12 +11,14 @@ final class SimEchoes {
     private static final long PERIOD_NANOS = RunParameters.SECOND;
     private static final long TIMEOUT_NANOS = 5 * RunParameters.SECOND;
     private static final int SAMPLES = 15;
+    private static final Evidence.Descriptors AMPLE_DESCRIPTORS = new Evidence.Descriptors(100, 10_000);
 
     private final World world;
     private final SimProcess from;
     private final SimLink link;
     private final ArrayDeque<Long> samplesMillis = new ArrayDeque<>();
     private long roundTripMillis = -1;
+    private long passedNanos;
     private boolean isRepeating;
     /// Counts the requests that have ended, so that a late response can be ignored.
     private long ended;
@@ -33,8 +36,14 @@ final class SimEchoes {
         return roundTripMillis;
     }
 
+    /// Stands for the peer's last echo request, which shows `raftctl` that the path works.
+    Evidence.DescriptorsReport lastReport() {
+        return new Evidence.DescriptorsReport(AMPLE_DESCRIPTORS, (world.events.nowNanos() - passedNanos) / RunParameters.MILLIS);
+    }
+
     /// Called when the peer has accepted a stream.
     void connected() {
+        passedNanos = world.events.nowNanos();
         if (isRepeating) {
             hurry();
         } else {
@@ -98,6 +107,7 @@ final class SimEchoes {
     }
 
     private void add(long millis) {
+        passedNanos = world.events.nowNanos();
         samplesMillis.addLast(millis);
         if (samplesMillis.size() > SAMPLES) {
             samplesMillis.removeFirst();

@@ -57,7 +57,7 @@ public final class SimLink {
     Evidence.Link evidence() {
         return new Evidence.Link(peer, url, state == SimLinkState.UP, (world.events.nowNanos() - changedNanos) / RunParameters.MILLIS, 0,
                 "", "", queue.size(), world.parameters.network().queueMessages(), -1, -1, Evidence.PacketLoss.NONE, null, null, null, 0,
-                new Evidence.PathEvidence(echoes.roundTripMillis(), 0, null, null));
+                new Evidence.PathEvidence(echoes.roundTripMillis(), 0, null, echoes.lastReport()));
     }
 
     String url() {
