@@ -52,7 +52,7 @@ public final class SharedRenewals {
     }
 
     /// A renewal of one of this member's clients.
-    private final class PendingRenewal {
+    private final class PendingRenewal implements Reply<@Nullable LeaseTime> {
         final Renewal renewal;
         final long startTick = ticks;
         /// Null once the renewal is answered or cancelled.
@@ -75,7 +75,8 @@ public final class SharedRenewals {
             return ticks - startTick < timeoutTicks;
         }
 
-        void answer(Result<@Nullable LeaseTime> result) {
+        @Override
+        public void answer(Result<@Nullable LeaseTime> result) {
             Reply<@Nullable LeaseTime> first = reply.getAndSet(null);
             if (first != null) {
                 first.answer(result);
@@ -208,7 +209,7 @@ public final class SharedRenewals {
             PendingRenewal pending = batch.renewals.get(i);
             long granted = seconds == null ? RenewalCodec.REFUSED : seconds[i];
             if (granted >= 0) {
-                pending.answer(new Result.Ok<@Nullable LeaseTime>(granted == 0 ? null : time(pending, granted)));
+                pending.ok(granted == 0 ? null : time(pending, granted));
             } else if (granted == RenewalCodec.CORRUPT) {
                 pending.answer(new Result.Failed<>(ServedRenewals.CORRUPT));
             } else if (wasWaiting[i] && !pending.isOver()) {
