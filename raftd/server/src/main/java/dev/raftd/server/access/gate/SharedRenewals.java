@@ -209,13 +209,18 @@ public final class SharedRenewals {
             PendingRenewal pending = batch.renewals.get(i);
             long granted = seconds == null ? RenewalCodec.REFUSED : seconds[i];
             if (granted >= 0) {
-                pending.ok(granted == 0 ? null : time(pending, granted));
+                renewed(pending, granted);
             } else if (granted == RenewalCodec.CORRUPT) {
                 pending.answer(new Result.Failed<>(ServedRenewals.CORRUPT));
             } else if (wasWaiting[i] && !pending.isOver()) {
                 tryHere(pending);
             }
         }
+    }
+
+    @SuppressWarnings("NullAway") // it does not see that the reply's type argument is nullable
+    private void renewed(PendingRenewal pending, long grantedSeconds) {
+        pending.ok(grantedSeconds == 0 ? null : time(pending, grantedSeconds));
     }
 
     private synchronized boolean stopWaiting(PendingRenewal pending) {

@@ -65,7 +65,7 @@ final class GoAwayTest extends ServerTest {
     @ValueSource(booleans = {true, false})
     void aCallThatCrossesTheWarningIsServed(boolean stops) throws IOException {
         try (RawHttp2Client client = connectToPatientMember()) {
-            CompletableFuture<Void> done = stops ? beginStop() : () -> CompletableFuture.runAsync(server.context.departure().begin(false));
+            CompletableFuture<Void> done = stops ? beginStop() : CompletableFuture.runAsync(() -> server.context.departure().begin(false));
             byte[] answer = awaitWarning(client);
             assertThat(client.send(head()).send(body()).end(1).grpcStatus()).isZero();
             assertThat(lastStream(client.send(answer))).isOne();
