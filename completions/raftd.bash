@@ -1228,7 +1228,7 @@ function _picocli_raftd_simulate() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--trace' '--shrink' '--coverage' '--self-repair' '--backup' '--follow' '--switch' '--life-cycle' '-h' '--help' '-V' '--version'"
+  local flag_opts="'--trace' '--shrink' '--coverage' '--self-repair' '--backup' '--follow' '--switch' '--life-cycle' '--sites' '-h' '--help' '-V' '--version'"
   local arg_opts="'--seed' '--seeds' '--time' '--threads' '--members' '--clients' '--without' '--faults'"
 
   type compopt &>/dev/null && compopt +o default

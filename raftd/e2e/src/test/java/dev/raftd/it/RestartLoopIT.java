@@ -111,6 +111,7 @@ final class RestartLoopIT {
     }
 
     /// Like systemd, returns when the new process reports that it is ready.
+    @SuppressWarnings("LockNotBeforeTry") // the lock only waits for the calls that have chosen this member
     private void restart(int id) throws IOException, InterruptedException {
         calls.writeLock().lock();
         calls.writeLock().unlock();

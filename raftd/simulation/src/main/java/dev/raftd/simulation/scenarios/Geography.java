@@ -9,6 +9,7 @@ import dev.raftd.simulation.world.SimNode;
 import dev.raftd.simulation.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /// The sites and the leader priorities of a run. It judges a leader by the true latencies, and shares no code with the daemon's ranking.
@@ -55,7 +56,7 @@ final class Geography {
     }
 
     private List<Long> machinesIn(int site) {
-        return siteByMachine.keySet().stream().filter(machine -> siteByMachine.get(machine) == site).toList();
+        return siteByMachine.keySet().stream().filter(machine -> Objects.requireNonNull(siteByMachine.get(machine)) == site).toList();
     }
 
     long slowestBytesPerSecond() {
