@@ -125,7 +125,7 @@ public enum CauseCode {
     CERTIFICATE_EXPIRING("renew the certificate and overwrite the file; the member reloads it without a restart"),
     CLIENT_REFUSED("correct that client's certificate"),
     DRAINED("restart that member, or run 'raftctl members drain --cancel ID'"),
-    ZONE_IMBALANCE("give each zone fewer than half of the voters: move one with 'raftctl members replace', or add one in another zone"),
+    ZONE_IMBALANCE("give each zone fewer than half of the voters: move one to another zone, or add one there"),
     NOT_A_VOTER("nothing: a quorum does not need this member"),
 
     // elections

@@ -22,8 +22,9 @@ final class StopWarning {
     static void log(Inspection member) {
         CompletableFuture<Result<Evidence>> answer = new CompletableFuture<>();
         member.why(0, answer::complete);
-        var _ = answer.completeOnTimeout(new Result.Failed<>(Failure.overloaded()), WAIT_MILLIS, TimeUnit.MILLISECONDS);
-        if (answer.join() instanceof Result.Ok<Evidence>(Evidence own)) {
+        Result<Evidence> result = answer.completeOnTimeout(new Result.Failed<>(Failure.overloaded()), WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
+        if (result instanceof Result.Ok<Evidence>(Evidence own)) {
             Margin.of(new ClusterEvidence(List.of(own), List.of())).whyQuorumNeeds(own.id()).ifPresent(reason -> LOG.warn(
                     "stopping this member takes the quorum away: {}; writes fail until enough voters are back; "
                             + "'raftctl members can-stop' checks this before a stop",

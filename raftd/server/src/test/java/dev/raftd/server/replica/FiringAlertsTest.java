@@ -302,6 +302,8 @@ class FiringAlertsTest {
         Set<String> alerts = matches("alert: (\\w+)");
         // these fire without a member's metrics; OutageAlertsTest covers them
         alerts.removeAll(Set.of("RaftdAllMembersDown", "RaftdClusterMissing"));
+        // it covers this one, too, which waits longer than the faults here last
+        alerts.remove("RaftdNoMargin");
         assertThat(alerts).containsExactlyInAnyOrderElementsOf(faults().map(AlertFault::alert).toList());
     }
 

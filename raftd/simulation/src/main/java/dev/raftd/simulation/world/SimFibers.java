@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// a time, and the seed still determines the order.
 public final class SimFibers {
     /// Unwinds a fiber at the end of a run.
-    private static final class Ended extends Error {
+    static final class Ended extends Error {
         private static final long serialVersionUID = 1L;
     }
 

@@ -334,6 +334,10 @@ public final class SimNode {
 
     /// Called when the process stops because of an error.
     void failed(Throwable cause) {
+        if (cause instanceof SimFibers.Ended) {
+            // the run is over, and the daemon has caught the error that unwinds its fiber
+            return;
+        }
         trace("ends: " + ErrorText.of(cause));
         boolean isCorrupt = cause instanceof StorageException e && e.code() == StorageException.StorageFault.CORRUPT;
         if (isCorrupt && process != null && process.wasReadCorrupted()) {

@@ -5,6 +5,7 @@ import dev.raftd.raft.Logger;
 import dev.raftd.raft.StateType;
 import dev.raftd.server.base.disk.StorageException;
 import dev.raftd.server.base.reply.Result;
+import dev.raftd.server.base.reply.Uncaught;
 import dev.raftd.server.lifecycle.archive.CommitListener;
 import dev.raftd.server.lifecycle.incarnation.KnownPeers;
 import dev.raftd.server.replica.Replica;
@@ -569,7 +570,7 @@ public final class SimProcess {
             if (steps.hasNext()) {
                 CompletableFuture<Void> done = steps.next().get();
                 after(2 * world.parameters.electionNanos(), () -> done.complete(null));
-                var _ = done.thenRun(() -> after(0, () -> continueStop(steps)));
+                Uncaught.watch(done.thenRun(() -> after(0, () -> continueStop(steps))));
             } else {
                 announceExit();
                 node.kill();

@@ -357,7 +357,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     /// Ends the calls that would run forever, waits a limited time for the others, then closes the connection.
     void drain() {
-        var _ = announceShutdown();
+        Uncaught.watch(announceShutdown());
         if (goAway != null) {
             goAway.finish();
         }

@@ -11,6 +11,7 @@ import dev.raftd.server.base.memory.ClientMemory;
 import dev.raftd.server.base.memory.FairQueue;
 import dev.raftd.server.base.reply.Failure;
 import dev.raftd.server.base.reply.Result;
+import dev.raftd.server.base.reply.Uncaught;
 import dev.raftd.server.network.net.CertificateUser;
 import dev.raftd.server.network.net.ListenerRole;
 import dev.raftd.server.network.net.ReadProgress;
@@ -480,7 +481,7 @@ final class GrpcStream implements GrpcCall, GrpcRequests.Receiver {
         GrpcStatus status = resumable(path, cause);
         if (status.isUnstarted()) {
             // the connection's own announcement may still be queued, and must come first so that the retry goes elsewhere
-            var _ = connection.announceShutdown();
+            Uncaught.watch(connection.announceShutdown());
         }
         boolean isRetried = status.isUnstarted() && !headSent && connection.connection().goAwaySent();
         if (isRetried || partSent) {

@@ -111,7 +111,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         context.largeResponses().divideAmong(context.connectionLimits().count());
         context.largeResponses().tick();
         if (context.departure().tick()) {
-            var _ = announceShutdown();
+            Uncaught.watch(announceShutdown());
         }
     }
 
