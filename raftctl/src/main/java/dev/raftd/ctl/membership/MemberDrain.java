@@ -1,6 +1,7 @@
 package dev.raftd.ctl.membership;
 
 import dev.raftd.MemberIds;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.RequestException;
@@ -13,6 +14,8 @@ import dev.raftd.why.Absence.AbsenceReason;
 import dev.raftd.why.Margin;
 import dev.raftd.why.StopAnswer;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Drains a member, and returns when its process can be stopped.
@@ -70,7 +73,8 @@ public record MemberDrain(Cluster cluster, StopCheck check, Duration grace) {
             if (isDone || givesWay || askedNanos - endNanos >= 0) {
                 return now;
             }
-            check.pause(MemberIds.member(id) + " stays drained; run the command again, or with --cancel");
+            check.pause(MemberIds.member(id) + " stays drained; run 'raftctl members drain " + Long.toUnsignedString(id)
+                    + "' again, or with --cancel");
         }
     }
 
@@ -110,9 +114,20 @@ public record MemberDrain(Cluster cluster, StopCheck check, Duration grace) {
     public Drained cancel() throws CommandException, RequestException {
         Checked now = check.ask();
         long id = now.answer().members().getFirst();
-        new HealthClient(cluster).cancelDrain(endpoint(now.survey(), id));
-        return new Drained(id, false, false, now.survey().margin().leader(), now.answer().margin(),
-                MemberIds.member(id) + " is not drained");
+        try {
+            new HealthClient(cluster).cancelDrain(endpoint(now.survey(), id));
+        } catch (RequestException e) {
+            if (!e.problem().code().equals(ErrorCode.METHOD_NOT_ALLOWED.toString())) {
+                throw e;
+            }
+            throw new CommandException(ExitCode.REFUSED, "unsupported", MemberIds.member(id) + " runs an older release",
+                    "wait: its drain ends by itself within 30 seconds");
+        }
+        Set<Long> drained = now.survey().margin().drained();
+        List<Long> others = drained.stream().filter(other -> other != id).toList();
+        String sentence = MemberIds.member(id) + (drained.contains(id) ? " is no longer drained" : " was not drained")
+                + (others.isEmpty() ? "" : "; still drained: " + MemberIds.members(others));
+        return new Drained(id, false, false, now.survey().margin().leader(), now.answer().margin(), sentence);
     }
 
     private static Endpoint endpoint(MarginSurvey survey, long id) throws CommandException {

@@ -51,12 +51,24 @@ public final class TransferCommand implements Callable<Integer> {
                             + " is down: it does not respond, and the leader has no connection to it",
                     "start it, or choose a member that responds in 'raftctl status'");
         }
-        TransferResponse done = new MemberClient(cluster).transfer(id);
+        TransferResponse done = transfer(cluster, id);
         int status = invocation.showNamed(done, MembersView::transferred);
         preferredTo(done.leader(), answers).ifPresent(other -> invocation.namedErr().message(MemberIds.member(other.id())
-                + " has a higher --leader-priority and will take over; to keep it from leading, run 'raftctl members drain "
-                + Long.toUnsignedString(other.id()) + "'"));
+                + " has a higher --leader-priority and will take over; restart it with a lower one to change that, or run "
+                + "'raftctl members drain " + Long.toUnsignedString(other.id()) + "' if you are about to stop it"));
         return status;
+    }
+
+    private static TransferResponse transfer(Cluster cluster, @Nullable Long id) throws CommandException, RequestException {
+        try {
+            return new MemberClient(cluster).transfer(id);
+        } catch (RequestException e) {
+            if (id == null && e.problem().code().equals(ErrorCode.MALFORMED_JSON.toString())) {
+                throw CommandException.usage("usage", "a member of an older release cannot choose the next leader",
+                        "name the member: raftctl transfer ID");
+            }
+            throw e;
+        }
     }
 
     private static List<Evidence> survey(Cluster cluster) {

@@ -90,7 +90,7 @@ final class LeaderRequests {
                         + (view.isLearner(to) ? " is a learner and cannot lead" : " does not exist")));
             } else if (loop.isDrained(to)) {
                 reply.failed(Failure.notApplied(ErrorCode.TRANSFER_FAILED,
-                        MemberIds.member(to) + " is drained, and would not keep the leadership"));
+                        MemberIds.member(to) + " is drained, and cannot lead until 'raftctl members drain --cancel' ends that"));
             } else {
                 loop.transfer(to, reply);
             }

@@ -68,7 +68,7 @@ public final class SettingTable {
             .with(SEPARATE_VALUE);
     static final Setting<Integer> LEADER_PRIORITY = add("leader-priority", INT,
             "Preference for this member as the leader; may be negative. The healthy voter with the highest priority leads")
-            .byDefault("0");
+            .byDefault("0").from("-1000000").upTo("1000000");
     static final Setting<String> ZONE = add("zone", new ValueType<>("NAME", ValueType.Shape.TEXT, OptionValues::zone),
             "Data centre or availability zone of this member. 'raftctl why' warns if the loss of one zone would stop writes")
             .with(MAY_BE_EMPTY);
