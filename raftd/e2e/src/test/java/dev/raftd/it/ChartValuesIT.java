@@ -197,7 +197,7 @@ final class ChartValuesIT {
             ''    | 0       | true
             """)
     void aMemberTakesThePriorityOfItsZone(String zone, String priority, boolean warns, @TempDir Path bin) throws Exception {
-        JsonNode container = memberContainer("--set-json 'leaderPriorities={\"east\": 2000000, \"far.1\": -1}'");
+        JsonNode container = memberContainer("--set-json 'leaderPriorities={\"east\": 1000000, \"far.1\": -1}'");
         assertThat(zoneSources(container)).containsExactly("metadata.labels['topology.kubernetes.io/zone']");
         Path raftd = Files.writeString(bin.resolve("raftd"),
                 "#!/bin/sh\nexec " + Dist.HOME.resolve("bin/raftd") + " config check \"$@\"\n");
