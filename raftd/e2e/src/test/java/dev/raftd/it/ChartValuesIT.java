@@ -191,7 +191,7 @@ final class ChartValuesIT {
     /// Runs the container's command as the kubelet would, but with `raftd config check` in the place of the member.
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            east  | 2000000 | false
+            east  | 1000000 | false
             far.1 | -1      | false
             west  | 0       | false
             ''    | 0       | true
