@@ -254,7 +254,7 @@ final class RecoveryPhase {
         acknowledged.forEach((id, count) -> world.check(2 * count >= FAULT_ELECTIONS, Rule.STEADY,
                 "%s: member %d had %d of %d writes acknowledged", fault, id, count, FAULT_ELECTIONS));
         for (SimProcess member : members(others)) {
-            world.check(member.turns().status().term() == term, Rule.STEADY,
+            world.check(isStable(member, term), Rule.STEADY,
                     "%s: member %d is in term %d, but the cluster was stable in term %d", fault,
                     member.id(), member.turns().status().term(), term);
         }
@@ -384,6 +384,12 @@ final class RecoveryPhase {
         return "";
     }
 
+    /// Random delays can make a leader look distant. It may then give way, but only once.
+    private boolean isStable(SimProcess member, long term) {
+        long now = member.turns().status().term();
+        return now == term || (now == term + 1 && now == world.nearerLeaderTerm);
+    }
+
     /// No member may campaign while the cluster is healthy.
     private void requireStableLeader(String name, List<SimNode> nodes, long nanos) {
         SimProcess leader = world.leader();
@@ -396,7 +402,7 @@ final class RecoveryPhase {
             return;
         }
         for (SimProcess member : members(nodes)) {
-            world.check(member.turns().status().term() == term, Rule.LIVENESS,
+            world.check(isStable(member, term), Rule.LIVENESS,
                     "phase '%s': member %d is in term %d, but the cluster was stable in term %d",
                     name, member.id(), member.turns().status().term(), term);
             member.observe(() -> workload.rules.stores.check(member, true));

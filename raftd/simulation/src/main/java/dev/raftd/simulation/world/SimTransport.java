@@ -2,6 +2,7 @@ package dev.raftd.simulation.world;
 
 import dev.raftd.api.Evidence;
 import dev.raftd.api.Placement;
+import dev.raftd.api.Ranking;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.network.transport.MemoryPort;
@@ -113,6 +114,9 @@ public final class SimTransport implements Transport {
 
     @Override
     public void send(Message m) {
+        if (m.type() == MessageType.MSG_TIMEOUT_NOW && Ranking.isMuchNearer(replica.placements().of(m.to()), replica.placement())) {
+            world.nearerLeaderTerm = m.term() + 1;
+        }
         world.observer.sending(process, m);
         SimLink link = links.get(m.to());
         boolean snapshot = m.type() == MessageType.MSG_SNAP;

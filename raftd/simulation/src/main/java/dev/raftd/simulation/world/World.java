@@ -28,6 +28,8 @@ public final class World {
     public Observer observer = Observer.NONE;
     /// The leader priority and the zone of each machine.
     public LongFunction<ReplicaConfig.Site> sites = _ -> ReplicaConfig.Site.DEFAULT;
+    /// The last term that a leader has started by giving way to a much nearer member; 0 for none.
+    public long nearerLeaderTerm;
     private boolean faultsEnded;
     /// Counts how often the faults have ended.
     private int faultPhase;

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HistorySimulationTest {
-    private static final int SEEDS = Integer.getInteger("history.seeds", 60);
+    private static final int SEEDS = Integer.getInteger("history.seeds", 90);
 
     @Test
     @Tag("random")
