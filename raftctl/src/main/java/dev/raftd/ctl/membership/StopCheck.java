@@ -79,7 +79,7 @@ public final class StopCheck implements AutoCloseable {
         return System.nanoTime() - endNanos < 0;
     }
 
-    /// @param next what the user is told after Ctrl-C
+    /// @param next the next step to print after Ctrl-C
     void pause(String next) throws CommandException {
         if (!pauses.pause(POLL_MILLIS)) {
             throw new CommandException(ExitCode.INTERRUPTED, "interrupted", "the wait was cancelled", next);
