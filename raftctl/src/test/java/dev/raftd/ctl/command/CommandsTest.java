@@ -584,8 +584,8 @@ class CommandsTest {
     @Test
     void transferWithoutATargetLetsTheLeaderChooseIfItCan() {
         member.on("POST /v1/transfer", new TransferResponse(2, 4));
-        assertThat(run("transfer").out()).isEqualTo("member 2 leads term 4\n");
         member.refuse("POST /v1/transfer", ErrorCode.MALFORMED_JSON, Outcome.NOT_APPLIED);
+        assertThat(run("transfer").out()).isEqualTo("member 2 leads term 4\n");
         assertThat(run("transfer").err()).contains("older release", "raftctl transfer ID");
     }
 
