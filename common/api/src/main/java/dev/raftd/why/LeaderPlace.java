@@ -13,8 +13,8 @@ import java.util.Optional;
 /// Reports a leader that is badly placed: another voter has a higher priority, or is much nearer to a majority. A distant leader with the
 /// highest priority is where the operator wants it.
 record LeaderPlace(ClusterState state) {
-    /// A member that has just returned gets the leadership by itself within this many election timeouts.
-    private static final int RETURN_TIMEOUTS = 10;
+    /// A member that has just started gets the leadership by itself within this many election timeouts.
+    private static final int RETURN_TIMEOUTS = 20;
 
     Diagnosis addTo(Diagnosis diagnosis) {
         Evidence leader = state.leader();

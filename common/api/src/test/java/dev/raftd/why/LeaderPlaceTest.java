@@ -31,7 +31,7 @@ final class LeaderPlaceTest extends ThreeMembers {
     @Test
     void aHigherPriorityIsReportedOnlyIfItDoesNotTakeOverSoon() {
         Placement[] placements = {ready(1, 0, 1), ready(2, 5, 1), ready(3, 0, 1)};
-        assertThat(causes(4_000, placements)).isEmpty();
+        assertThat(causes(16_000, placements)).isEmpty();
         assertThat(causes(60_000, placements)).singleElement().extracting(Cause::sentence)
                 .isEqualTo("the leader, member 1, has a lower priority than member 2");
     }

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class LeaderPlacementTest {
     private static final int TIMEOUT = TestCluster.ELECTION_TICKS;
+    private static final int MEASURING = 15 * TIMEOUT;
 
     /// @param far the member that is 40 ms from the others; 0 for none
     private static TestCluster cluster(long seed, long far, int... priorities) {
@@ -75,8 +76,20 @@ final class LeaderPlacementTest {
     }
 
     @Test
+    void aLeaderThatRespondsSlowlyAfterItsStartStays() {
+        TestCluster cluster = cluster(1, 0, 0, 0, 0);
+        long leader = cluster.leader();
+        cluster.roundTripsMillis = (from, to) -> from == leader || to == leader ? 40 : 2;
+        cluster.tick(10 * TIMEOUT);
+        cluster.roundTripsMillis = (_, _) -> 2;
+        cluster.tick(2 * MEASURING);
+        assertThat(cluster.leader()).isEqualTo(leader);
+    }
+
+    @Test
     void aFarMemberLeadsAsALastResortAndThenGivesWay() {
         TestCluster cluster = cluster(1, 1, 0, 0, 0);
+        cluster.tick(MEASURING);
         long leader = cluster.leader();
         long other = 5 - leader;
         cluster.cut(leader, other);
@@ -90,6 +103,7 @@ final class LeaderPlacementTest {
     @Test
     void aFarMemberThatTookOverFromAStoppingLeaderGivesWay() {
         TestCluster cluster = cluster(1, 1, 0, 0, 0);
+        cluster.tick(MEASURING);
         long leader = cluster.leader();
         long other = 5 - leader;
         cluster.cut(leader, other);
@@ -103,7 +117,7 @@ final class LeaderPlacementTest {
     @Test
     void aFarMemberThatTookOverForItsPriorityGivesWayToANearOneWithTheSame() {
         TestCluster cluster = cluster(1, 3, 0, 1, 1);
-        cluster.tick(TIMEOUT);
+        cluster.tick(MEASURING);
         ok(transfer(cluster, 1));
         cluster.kill(2);
         ticksUntilItLeads(cluster, 3);

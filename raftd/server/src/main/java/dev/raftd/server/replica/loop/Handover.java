@@ -7,7 +7,6 @@ import dev.raftd.condition.Conditions;
 import dev.raftd.condition.Effects;
 import dev.raftd.condition.MemberCondition;
 import dev.raftd.raft.BasicStatus;
-import dev.raftd.raft.Logger;
 import dev.raftd.raft.RawNode;
 import dev.raftd.server.replica.host.ReplicaConfig;
 import dev.raftd.server.replica.placement.Placements;
@@ -16,9 +15,12 @@ import dev.raftd.server.store.members.MemberView;
 import dev.raftd.tracker.ProgressState;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Hands the leadership to a member that is better suited for it. Confined to the raft loop.
 final class Handover {
+    private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
     /// If its store has diverged, a member waits this many election timeouts before campaigning, so that another can win. If only this
     /// member has all committed entries, it wins and leads until another member has caught up.
     private static final int AVOID_LEADING_TIMEOUTS = 8;
@@ -83,6 +85,7 @@ final class Handover {
 
     void ticked(LeaderChecks checks) {
         avoidLeading();
+        succession.measured(placements.own());
         MemberView view = state.view();
         if (view.leader() != 0) {
             succession.observe(view.leader(), view.term(), inbox.transferTerm(), state.tick());
@@ -94,7 +97,7 @@ final class Handover {
         }
         Succession.Transfer due = succession.ticked(leadership(), state.tick());
         if (due != null) {
-            config.logger().log(Logger.Level.INFO, "transferring the leadership to " + MemberIds.member(due.to()) + ": " + due.reason());
+            LOG.info("transferring the leadership to {}: {}", MemberIds.member(due.to()), due.reason());
             raft.transferLeader(due.to());
         }
     }

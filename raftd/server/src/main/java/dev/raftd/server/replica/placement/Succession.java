@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class Succession {
     /// A predecessor that leaves within this many election timeouts transferred its leadership only because it was stopping.
     private static final int PREDECESSOR_TIMEOUTS = 3;
+    /// A leader believes that it is distant only after measuring for this many election timeouts, because processes that have just started
+    /// on a busy machine respond slowly. Load never shortens a round trip, so an heir needs no such time.
+    private static final int MEASURING_TIMEOUTS = 15;
 
     /// Another voter that the leader has heard from recently.
     ///
@@ -78,12 +81,19 @@ public final class Succession {
     private long chosenBy;
     /// The target of this member's unfinished transfer; 0 for none.
     private long target;
+    /// For how long this member has known its round trip to a majority.
+    private long measuredTicks;
 
     public Succession(long self, long tickMillis, int electionTicks) {
         this.self = self;
         this.tickMillis = tickMillis;
         this.electionTicks = electionTicks;
         failures = new LeaderFailures(electionTicks);
+    }
+
+    /// Call it at each tick.
+    public void measured(Placement own) {
+        measuredTicks = own.majorityMillis() < 0 ? 0 : measuredTicks + 1;
     }
 
     /// Call it at each tick at which a leader is known.
@@ -185,7 +195,8 @@ public final class Succession {
             return new Transfer(best.id(), "its leader priority is " + best.leaderPriority() + ", and this member's is "
                     + now.own.leaderPriority());
         }
-        if (chosenBy == 0 && best.leaderPriority() == now.own.leaderPriority() && Ranking.isMuchNearer(best, now.own)) {
+        boolean isMeasured = measuredTicks >= (long) MEASURING_TIMEOUTS * electionTicks;
+        if (isMeasured && chosenBy == 0 && best.leaderPriority() == now.own.leaderPriority() && Ranking.isMuchNearer(best, now.own)) {
             return new Transfer(best.id(), "it reaches a majority in " + best.majorityMillis() + " ms, and this member in "
                     + now.own.majorityMillis() + " ms");
         }
