@@ -77,7 +77,7 @@ final class ChartRestartIT {
     void podsThatAreDeletedTogetherStopInTurnUnlessAllAre() throws Exception {
         try (RealCluster _ = start()) {
             // the lower hook must not decide before the higher one has begun
-            assertThat(pods.get(2).post("/v1/drain?lasting=true", "").statusCode()).isEqualTo(200);
+            assertThat(pods.get(2).post("/v1/drain", "").statusCode()).isEqualTo(200);
             try (BackgroundProcess lower = preStop(pods.get(1))) {
                 lower.awaitErr(WAITS);
                 try (BackgroundProcess higher = preStop(pods.get(2))) {
@@ -88,6 +88,26 @@ final class ChartRestartIT {
                     assertThat(lowest.status()).isZero();
                 }
                 assertThat(lower.status()).isZero();
+            }
+        }
+    }
+
+    @Test
+    void bothHooksWaitForMembersThatAnOperatorHasDrained() throws Exception {
+        try (RealCluster _ = start()) {
+            assertRolls();
+            List<Member> drained = pods.subList(0, 2);
+            for (Member pod : drained) {
+                assertThat(pod.post("/v1/drain?lasting=true", "").statusCode()).isEqualTo(200);
+            }
+            assertThat(preRoll("0").err()).contains("would cost the quorum", "is drained");
+            // deleted pods would wait for the last one, or stop with it
+            try (BackgroundProcess hook = preStop(pods.getLast())) {
+                hook.awaitErr(WAITS);
+                for (Member pod : drained) {
+                    assertThat(pod.delete("/v1/drain").statusCode()).isEqualTo(200);
+                }
+                assertThat(hook.status()).isZero();
             }
         }
     }

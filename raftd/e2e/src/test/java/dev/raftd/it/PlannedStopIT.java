@@ -99,7 +99,9 @@ final class PlannedStopIT {
             raftctl(other, "transfer " + drained.id);
             cluster.await("another leader", () -> cluster.awaitLeader() != drained);
 
-            expect(0, other, "members drain --cancel " + drained.id);
+            assertThat(expect(0, other, "members drain --cancel " + other.id))
+                    .contains("member " + other.id + " was not drained; still drained: member " + drained.id);
+            assertThat(expect(0, other, "members drain --cancel " + drained.id)).contains("is no longer drained").doesNotContain("still");
             assertThat(drained.get("/readyz").statusCode()).isEqualTo(200);
             expect(0, other, "members drain --wait 1m " + other.id);
             assertThat(other.stop()).isZero();

@@ -66,6 +66,7 @@ final class LeaderPlacementIT {
                 }
                 assertThat(cluster.awaitLeader().id).as("round %d", round).isNotEqualTo(far);
                 leader.start();
+                leader.awaitStartOrExit();
             }
             awaitSettledLeader(cluster);
             assertThat(raftctl(cluster, "transfer", Integer.toString(far)).status()).isZero();

@@ -33,7 +33,7 @@ import org.jspecify.annotations.NullMarked;
 /// | invariant | meaning |
 /// |---|---|
 /// | `MAJORITY_SERVES` | one member's claim never stops a majority that has acknowledged writes |
-/// | `KEPT_APART` | a member with the earlier history keeps running, keeps its store, and follows no leader of the later one |
+/// | `KEPT_APART` | a member with the earlier history keeps running, keeps a store of that history, and follows no leader of the later one |
 /// | `REPORTS_BOTH` | every member reports the second cluster, and no longer once that has stopped |
 /// | `REFUSES` | a member that has lost data, and has not served writes since, exits or refuses requests |
 /// | `VERDICT_STAYS` | a member that has founded a second cluster still refuses once its witness is silent, and after a restart |
@@ -288,8 +288,9 @@ final class HistorySimulation {
             cluster.rules.serving.stream().filter(_ -> random.percent(60)).forEach(SimNode::restart);
         }
         scene.awaitWrites(cluster.rules.serving);
-        check(cluster.running().containsAll(leftovers) && leftovers.stream().allMatch(member -> member.replica().leader() == 0)
-                && hashes.equals(leftovers.stream().map(member -> member.turns().store().hash()).toList()), "KEPT_APART",
+        // a pre-vote carries the commit index, so one leftover may catch up with another
+        check(cluster.running().containsAll(leftovers) && leftovers.stream()
+                .allMatch(member -> member.replica().leader() == 0 && hashes.contains(member.turns().store().hash())), "KEPT_APART",
                 "a member with the earlier history has exited, has a leader, or has another store");
         cluster.rules.leftovers.forEach(SimNode::stop);
         scene.pass(SILENCE_NANOS);

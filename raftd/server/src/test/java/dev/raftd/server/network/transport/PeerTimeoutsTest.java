@@ -7,7 +7,12 @@ import dev.raftd.server.network.tls.PortTls;
 import dev.raftd.server.network.transport.TransportConfig.TransportLimits;
 import dev.raftd.server.replica.membership.PeerProbe.ProbeResult;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +36,25 @@ final class PeerTimeoutsTest {
             path.delayMillis = 800;
             assertThat(OccupantProbe.ask(dialer, path.url()).presence()).isEqualTo(Occupant.Presence.MEMBER);
             assertThat(new UrlProbe(dialer).probe(path.url())).isEqualTo(new ProbeResult.ClusterMember(TestPeer.CLUSTER, 7));
+        }
+    }
+
+    /// Each server holds its connection until the other one has been asked, too.
+    @Test
+    void theProbesOfAHandshakeRunTogether() throws IOException {
+        PeerDialer dialer = new PeerDialer(PortTls.withoutOptions(), PeerTimeouts.of(Duration.ofSeconds(10)));
+        try (ServerSocket first = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ServerSocket second = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Thread.startVirtualThread(() -> {
+                try (Socket _ = first.accept()) {
+                    second.accept().close();
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+            List<String> urls = List.of("http://127.0.0.1:" + first.getLocalPort(), "http://127.0.0.1:" + second.getLocalPort());
+            assertThat(new SenderAddresses(null, dialer, null, null, null, null).occupants(urls).values()).extracting(Occupant::presence)
+                    .containsExactly(Occupant.Presence.NO_MEMBER, Occupant.Presence.NO_MEMBER);
         }
     }
 
