@@ -13,15 +13,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
 
 /// Five members in two data centres and a far site: rolling restarts, the loss of the leader's site, and a catch-up over a slow link.
 final class ThreeSites {
     private static final List<String> MEMBER_SITES = List.of(EAST, EAST, WEST, WEST, FAR);
     private static final int ROLLS = Integer.getInteger("sites.rolls", 10);
     private static final int LOSSES = Integer.getInteger("sites.losses", 3);
-    /// Whether raftd gives the members in the client's data centre a higher priority.
-    private static final boolean HAS_PRIORITY = Boolean.getBoolean("sites.priority");
     private static final int SLOW_KILOBITS = 20_000;
     private static final Pods PODS = new Pods(1 << 10);
     /// Enough for two snapshots, because raftd keeps its log since the older one.
@@ -34,7 +31,7 @@ final class ThreeSites {
     private final SecuredServers servers;
     private final Report report;
 
-    private record SiteHosts(Sites sites, boolean hasPriority) implements SecuredServers.Hosts {
+    private record SiteHosts(Sites sites) implements SecuredServers.Hosts {
         private static String site(int member) {
             return MEMBER_SITES.get(member % MEMBER_SITES.size());
         }
@@ -46,8 +43,7 @@ final class ThreeSites {
 
         @Override
         public List<String> command(int member, List<String> command) throws IOException {
-            Stream<String> priority = hasPriority && site(member).equals(EAST) ? Stream.of("--leader-priority=1") : Stream.empty();
-            return sites.command(site(member), Stream.concat(command.stream(), priority).toList());
+            return sites.command(site(member), command);
         }
     }
 
@@ -66,10 +62,7 @@ final class ThreeSites {
                     run.loseTheLeadersSite();
                 }
             });
-            // a priority does not affect it
-            if (!hasPriority(program)) {
-                onNewCluster(program, dir, report, ThreeSites::catchUp);
-            }
+            onNewCluster(program, dir, report, ThreeSites::catchUp);
         }
     }
 
@@ -78,16 +71,11 @@ final class ThreeSites {
     }
 
     private static void onNewCluster(Program program, Path dir, Report report, Steps steps) throws IOException, InterruptedException {
-        try (Sites sites = Sites.twoNearOneFar();
-                SecuredServers servers = new SecuredServers(program, dir, new SiteHosts(sites, hasPriority(program)))) {
+        try (Sites sites = Sites.twoNearOneFar(); SecuredServers servers = new SecuredServers(program, dir, new SiteHosts(sites))) {
             sites.enter(EAST);
             servers.found(MEMBER_SITES.size());
             steps.run(new ThreeSites(program, sites, servers, report));
         }
-    }
-
-    private static boolean hasPriority(Program program) {
-        return HAS_PRIORITY && program == Program.RAFTD;
     }
 
     private List<Server> in(String site) {
@@ -190,10 +178,6 @@ final class ThreeSites {
             // otherwise the client could still be in its backoff when its other member stops
             client.reconnect();
             load.awaitCalls(PER_SECOND);
-        }
-        if (hasPriority(program)) {
-            leader();
-            Wait.until("the leadership to return", this::leadsInTheEast);
         }
     }
 
