@@ -59,12 +59,14 @@ final class LeaderPlacementIT {
             await(cluster, "a near leader", () -> cluster.awaitLeader().id != far);
             for (int round = 0; round < 4; round++) {
                 Member leader = awaitSettledLeader(cluster);
+                List<Placement> known = leader.status().placements();
                 if (round % 2 == 0) {
                     assertThat(leader.stop()).isZero();
                 } else {
                     leader.kill();
                 }
-                assertThat(cluster.awaitLeader().id).as("round %d", round).isNotEqualTo(far);
+                assertThat(cluster.awaitLeader().id).as("round %d, after %s\n%s", round, known, Member.outputs(cluster.members()))
+                        .isNotEqualTo(far);
                 leader.start();
                 leader.awaitStartOrExit();
             }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.DoubleConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A connection for [EchoRequest]s. It is opened on demand, and closed after a failure. One thread sends the requests; any thread may
@@ -14,11 +15,13 @@ import org.jspecify.annotations.Nullable;
 final class EchoConnection implements EchoProbe.Echoes {
     private final PeerLinkContext context;
     private final DoubleConsumer recordSeconds;
+    private final LongSupplier shortestMillis;
     private final ReentrantLock writing = new ReentrantLock();
     private volatile @Nullable PeerExchange exchange;
 
     /// @param recordSeconds receives the duration of each answered request, for the metrics
-    EchoConnection(PeerLinkContext context, DoubleConsumer recordSeconds) {
+    EchoConnection(PeerLinkContext context, DoubleConsumer recordSeconds, LongSupplier shortestMillis) {
+        this.shortestMillis = shortestMillis;
         this.context = context;
         this.recordSeconds = recordSeconds;
     }
@@ -31,7 +34,7 @@ final class EchoConnection implements EchoProbe.Echoes {
                 open = context.dial();
                 exchange = open;
             }
-            EchoRequest request = new EchoRequest(context.self(), bodyBytes, OpenFiles.count());
+            EchoRequest request = new EchoRequest(context.self(), bodyBytes, OpenFiles.count(), shortestMillis.getAsLong());
             long startNanos = System.nanoTime();
             send(open, request, timeoutMillis);
             int status = open.response(timeoutMillis).status();
@@ -65,7 +68,7 @@ final class EchoConnection implements EchoProbe.Echoes {
             return;
         }
         try {
-            open.send("POST", PeerPaths.ECHO, new EchoRequest(context.self(), 0, descriptors).headers(), 1);
+            open.send("POST", PeerPaths.ECHO, new EchoRequest(context.self(), 0, descriptors, -1).headers(), 1);
         } catch (IOException e) {
             // the peer keeps the previous report
         } finally {

@@ -66,6 +66,9 @@ final class EchoHandler {
             }
             PlacementHeader announced = PlacementHeader.of(echo.from(), request.headers());
             if (announced != null && server.streams().messages().isFrom(echo.from(), announced.startId())) {
+                if (link != null) {
+                    link.reportedRoundTrip(echo.shortestMillis());
+                }
                 server.member().receiver().peerAnnounced(announced.placement());
             }
             bodyBytes = echo.bodyBytes();

@@ -8,6 +8,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Measures the round trip to a peer's process every second, and tests whether full-size packets pass. Thread-safe.
 ///
@@ -51,6 +52,8 @@ final class EchoProbe {
         void close();
     }
 
+    private record Report(long millis, long atNanos) {}
+
     private final Echoes small;
     private final Echoes large;
     private final PeerTimeouts timeouts;
@@ -60,7 +63,9 @@ final class EchoProbe {
     private final Runnable measured;
     /// A permit sends the next small request early.
     private final Semaphore wakeUps = new Semaphore(0);
-    private volatile long distanceMillis = -1;
+    private volatile long shortestMillis = -1;
+    private volatile boolean isMeasured;
+    private volatile @Nullable Report report;
     private volatile boolean isServed;
     private volatile boolean closed;
     private final AtomicInteger largeLost = new AtomicInteger();
@@ -139,20 +144,20 @@ final class EchoProbe {
     /// Adds no sample, because those must be spread over time.
     void earlyRound() {
         long millis = sendSmall();
-        if (millis < 0 || distanceMillis >= 0) {
+        if (millis < 0 || isMeasured) {
             return;
         }
-        long shortestMillis = millis;
+        long bestMillis = millis;
         long totalMillis = 0;
-        for (int sent = 1; sent < SAMPLES && shortestMillis >= NEAR_MILLIS && totalMillis < BURST_MILLIS_MAX; sent++) {
+        for (int sent = 1; sent < SAMPLES && bestMillis >= NEAR_MILLIS && totalMillis < BURST_MILLIS_MAX; sent++) {
             millis = sendSmall();
             if (millis < 0) {
                 return;
             }
-            shortestMillis = Math.min(shortestMillis, millis);
+            bestMillis = Math.min(bestMillis, millis);
             totalMillis += millis;
         }
-        addDistance(shortestMillis);
+        addDistance(bestMillis);
     }
 
     /// Returns the round trip; -1 if the request failed.
@@ -177,9 +182,9 @@ final class EchoProbe {
         if (distancesMillis.size() > DISTANCE_SAMPLES) {
             distancesMillis.removeFirst();
         }
-        boolean isNew = distanceMillis < 0;
-        distanceMillis = Collections.min(distancesMillis);
-        if (isNew) {
+        shortestMillis = Collections.min(distancesMillis);
+        if (!isMeasured) {
+            isMeasured = true;
             measured.run();
         }
     }
@@ -224,7 +229,7 @@ final class EchoProbe {
 
     private synchronized void forget() {
         samplesMillis.clear();
-        distanceMillis = -1;
+        isMeasured = false;
         hasLargeTimedOut = false;
         largeLost.set(0);
     }
@@ -235,8 +240,29 @@ final class EchoProbe {
     }
 
     /// Like [#millis], but over a longer time, and known sooner; -1 if the last request failed.
-    long distanceMillis() {
-        return distanceMillis;
+    ///
+    /// The peer's measurement counts, too. A process that has just started overestimates its round trips by tens of milliseconds on a busy
+    /// machine, and in a rolling restart, that is when the next leader is chosen.
+    long distanceMillis(long nowNanos) {
+        if (!isMeasured) {
+            return -1;
+        }
+        Report last = report;
+        return last == null || nowNanos - last.atNanos > DISTANCE_SAMPLES * PERIOD_NANOS
+                ? shortestMillis
+                : Math.min(shortestMillis, last.millis);
+    }
+
+    /// What this member tells the peer; -1 if it has never measured. It leaves out the peer's reports, which would otherwise never expire.
+    long shortestMillis() {
+        return shortestMillis;
+    }
+
+    /// Takes the peer's [#shortestMillis].
+    void reported(long millis, long nowNanos) {
+        if (millis >= 0) {
+            report = new Report(millis, nowNanos);
+        }
     }
 
     /// See [dev.raftd.api.Evidence.PathEvidence#largeLost].

@@ -79,8 +79,9 @@ final class PeerLink {
         queue = new SendQueue(context.limits().queue().messagesMax(), context.limits().queue().bytesMax());
         snapshots = new SnapshotSender(context);
         timer = new ConnectTimer(context.dialer(), context.url(), context.metrics().roundTrips(context.name()));
-        echoes = new EchoProbe(new EchoConnection(context, context.metrics().echoes(context.peer())), new EchoConnection(context, _ -> {}),
-                context.dialer().timeouts(), context.url().isSecure(), this::isUnanswered, context.receiver()::peerMeasured);
+        echoes = new EchoProbe(new EchoConnection(context, context.metrics().echoes(context.peer()), this::shortestMillis),
+                new EchoConnection(context, _ -> {}, this::shortestMillis), context.dialer().timeouts(), context.url().isSecure(),
+                this::isUnanswered, context.receiver()::peerMeasured);
     }
 
     void start() {
@@ -190,7 +191,15 @@ final class PeerLink {
     }
 
     long roundTripMillis() {
-        return echoes.distanceMillis();
+        return echoes.distanceMillis(System.nanoTime());
+    }
+
+    private long shortestMillis() {
+        return echoes.shortestMillis();
+    }
+
+    void reportedRoundTrip(long millis) {
+        echoes.reported(millis, System.nanoTime());
     }
 
     void announce() {

@@ -3,6 +3,7 @@ package dev.raftd.server.network.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Evidence.PathEvidence;
+import dev.raftd.api.Placement;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -70,17 +71,17 @@ class EchoProbeTest {
     @Test
     void theDistanceIsKnownAtOnceAndOutlastsABurstOfLoadAndAnOutage() {
         EchoProbe probe = probe(false);
-        assertThat(probe.distanceMillis()).isEqualTo(-1);
+        assertThat(probe.distanceMillis(0)).isEqualTo(-1);
         probe.earlyRound();
-        assertThat(probe.distanceMillis()).isEqualTo(1);
+        assertThat(probe.distanceMillis(0)).isEqualTo(1);
         assertThat(small.requests).as("a short round trip needs no confirmation").hasSize(1);
         small.millis = 250;
-        assertThat(rounds(probe, 10).distanceMillis()).isEqualTo(1);
+        assertThat(rounds(probe, 10).distanceMillis(0)).isEqualTo(1);
         small.bodyBytesMax = -1;
-        assertThat(rounds(probe, 1).distanceMillis()).isEqualTo(-1);
+        assertThat(rounds(probe, 1).distanceMillis(0)).isEqualTo(-1);
         small.bodyBytesMax = 0;
-        assertThat(rounds(probe, 1).distanceMillis()).isEqualTo(1);
-        assertThat(rounds(probe, 4).distanceMillis()).isEqualTo(250);
+        assertThat(rounds(probe, 1).distanceMillis(0)).isEqualTo(1);
+        assertThat(rounds(probe, 4).distanceMillis(0)).isEqualTo(250);
     }
 
     @Test
@@ -140,6 +141,39 @@ class EchoProbeTest {
             } while (path.echoMillis() < 0 || path.descriptors() == null);
             assertThat(path.descriptors().descriptors().open()).isBetween(3L, path.descriptors().descriptors().max());
             assertThat(path.losesLargePackets()).isFalse();
+        }
+    }
+
+    @Test
+    void thePeersShorterRoundTripCountsForAWhileAndIsNotReportedBack() {
+        small.millis = 49;
+        EchoProbe probe = probe(false);
+        probe.reported(2, 0);
+        probe.reported(-1, 0);
+        assertThat(probe.distanceMillis(0)).isEqualTo(-1);
+        assertThat(rounds(probe, 1).distanceMillis(0)).isEqualTo(2);
+        assertThat(probe.shortestMillis()).isEqualTo(49);
+        assertThat(probe.distanceMillis(TimeUnit.SECONDS.toNanos(16))).isEqualTo(49);
+        probe.reported(80, 0);
+        assertThat(probe.distanceMillis(0)).isEqualTo(49);
+    }
+
+    @Test
+    @Timeout(TestPeer.WAIT_SECONDS)
+    @Tag("full")
+    @Tag("gate")
+    void aMemberWhoseOwnRequestsAreSlowLearnsTheDistanceFromItsPeer() throws IOException {
+        try (TestPeer a = new TestPeer(1); TestPeer b = new TestPeer(2); NarrowPath path = new NarrowPath(b.port)) {
+            path.callDelayMillis = 150;
+            b.placement = Placement.unknown(2);
+            a.transport.members(Map.of(1L, a.url(), 2L, path.url()));
+            b.transport.members(Map.of(1L, a.url(), 2L, path.url()));
+            while (a.transport.links().getFirst().path().echoMillis() < 0 || a.transport.roundTripMillis(2) >= 300) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+                assertThat(Thread.currentThread().isInterrupted()).isFalse();
+            }
+            assertThat(a.transport.links().getFirst().path().echoMillis()).isGreaterThanOrEqualTo(300);
+            assertThat(a.transport.roundTripMillis(2)).isBetween(0L, 299L);
         }
     }
 

@@ -24,6 +24,8 @@ final class NarrowPath implements AutoCloseable {
     volatile boolean isNarrow;
     /// Holds back the first bytes in each direction.
     volatile long delayMillis;
+    /// Holds back the later bytes of the other connections.
+    volatile long callDelayMillis;
     private final ServerSocket server = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
@@ -62,6 +64,7 @@ final class NarrowPath implements AutoCloseable {
             out.write(head);
             byte[] buffer = new byte[TRICKLE_BYTES];
             for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
+                Thread.sleep(isStream ? 0 : callDelayMillis);
                 out.write(buffer, 0, count);
                 if (isStream && isNarrow) {
                     Thread.sleep(TRICKLE_PAUSE_MILLIS);

@@ -2,6 +2,7 @@ package dev.raftd.server.network.transport;
 
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
+import dev.raftd.api.Placement;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.lifecycle.incarnation.Incarnation;
@@ -60,6 +61,7 @@ public final class TestPeer implements AutoCloseable, Transport.MessageReceiver,
     final BlockingQueue<Loss> losses = new LinkedBlockingQueue<>();
     final BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
     final Set<Long> removed = ConcurrentHashMap.newKeySet();
+    volatile @Nullable Placement placement;
     final PrometheusRegistry registry = new PrometheusRegistry();
     final HttpTransport transport;
     final int port;
@@ -181,6 +183,11 @@ public final class TestPeer implements AutoCloseable, Transport.MessageReceiver,
     @Override
     public void unreachable(long peer) {
         unreachable.add(peer);
+    }
+
+    @Override
+    public @Nullable Placement placement() {
+        return placement;
     }
 
     @Override
