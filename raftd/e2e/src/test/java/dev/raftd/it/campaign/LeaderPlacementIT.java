@@ -60,7 +60,8 @@ final class LeaderPlacementIT {
             for (int round = 0; round < 4; round++) {
                 Member leader = awaitSettledLeader(cluster);
                 List<Placement> known = leader.status().placements();
-                if (round % 2 == 0) {
+                // the crashes come last, because a handover avoids a member that has just crashed
+                if (round < 2) {
                     assertThat(leader.stop()).isZero();
                 } else {
                     leader.kill();

@@ -75,6 +75,31 @@ final class LeaderPlacementTest {
         }
     }
 
+    /// A founder's first timeout is short, and passes before TLS has connected it.
+    @Test
+    void theFarFounderDoesNotWinBecauseItsTimeoutPassedFirst() {
+        for (long seed = 1; seed <= 40; seed++) {
+            TestCluster cluster = new TestCluster(seed);
+            cluster.found(3);
+            cluster.nodes.keySet().forEach(id -> cluster.replica(id).advanceElectionTicks());
+            cluster.tick(TIMEOUT / 2);
+            cluster.roundTripsMillis = (_, _) -> -1;
+            cluster.tick(2 * TIMEOUT);
+            cluster.roundTripsMillis = (from, to) -> from == 1 || to == 1 ? 40 : 2;
+            assertThat(cluster.leader()).as("seed %d", seed).isNotEqualTo(1);
+        }
+    }
+
+    @Test
+    void foundersThatNeverLearnTheirDistancesElectALeader() {
+        TestCluster cluster = new TestCluster(1);
+        cluster.roundTripsMillis = (_, _) -> -1;
+        cluster.found(3);
+        cluster.nodes.keySet().forEach(id -> cluster.replica(id).advanceElectionTicks());
+        cluster.tick(6 * TIMEOUT);
+        assertThat(cluster.replica(1).leader()).isNotZero();
+    }
+
     @Test
     void aLeaderThatRespondsSlowlyAfterItsStartStays() {
         TestCluster cluster = cluster(1, 0, 0, 0, 0);

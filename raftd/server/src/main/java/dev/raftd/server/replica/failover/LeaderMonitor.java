@@ -68,7 +68,7 @@ public final class LeaderMonitor implements LeaderFailover.Host {
             wasFitToLead = isFit;
             placements.refresh(view, isFit && !loop.hasFailedRecently(), transport::roundTripMillis);
         }
-        timeout.run(view, loop.tick(), isFit);
+        timeout.run(view, loop.tick(), isFit, isFounding);
         return failover.run(nowNanos) || startFirstElection(view);
     }
 

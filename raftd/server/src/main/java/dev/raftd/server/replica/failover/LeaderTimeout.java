@@ -8,6 +8,7 @@ import dev.raftd.server.replica.placement.Placements;
 import dev.raftd.server.store.members.MemberView;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -16,11 +17,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The followers campaign in the order of the [Ranking], the first one right after the election timeout. With the default timing, that is
 /// after 11, 13, 15... ticks. Later attempts have random timeouts, because the order has evidently not helped. A member that has
-/// not known a leader since its start waits for one more election timeout if it is connected to a better one.
+/// not known a leader since its start waits for one more election timeout if it is connected to a better one. A founder also waits while it
+/// is connected to nobody, and longer: its first timeout is so short that it would pass before the founders know each other.
 ///
 /// Confined to the raft loop, except for [#isElectionExpected].
 final class LeaderTimeout {
     private static final int RANKS_PER_TIMEOUT = 5;
+    private static final int FOUNDER_YIELDS_TIMEOUTS = 4;
     private static final long NEVER = Long.MAX_VALUE;
 
     private final long self;
@@ -72,7 +75,7 @@ final class LeaderTimeout {
     /// Call it after each turn of the loop.
     ///
     /// @param mayLead false leaves the timeout to others, such as `Handover.avoidLeading`
-    void run(MemberView view, long tick, boolean mayLead) {
+    void run(MemberView view, long tick, boolean mayLead, boolean isFounding) {
         hasKnownLeader |= view.leader() != 0;
         if (view.leader() == 0) {
             rankAgain();
@@ -80,7 +83,7 @@ final class LeaderTimeout {
                 redrawTick = NEVER;
                 draw(0);
             } else if (mayLead && !hasKnownLeader) {
-                yieldToBetterMembers(view);
+                yieldToBetterMembers(view, isFounding);
             }
         } else if (view.leader() == self) {
             redrawTick = NEVER;
@@ -96,13 +99,15 @@ final class LeaderTimeout {
     }
 
     /// The core draws a new timeout in each term.
-    private void yieldToBetterMembers(MemberView view) {
-        boolean yields = placements.isMeasuring()
-                || view.conf().voters().stream().anyMatch(id -> placements.isConnected(id) && placements.ranking().outranks(id, self));
+    private void yieldToBetterMembers(MemberView view, boolean isFounding) {
+        List<Long> voters = view.conf().voters();
+        boolean isAlone = voters.size() > 1 && voters.stream().noneMatch(placements::isConnected);
+        boolean yields = placements.isMeasuring() || (isFounding && isAlone)
+                || voters.stream().anyMatch(id -> placements.isConnected(id) && placements.ranking().outranks(id, self));
         long term = yields ? view.term() : 0;
         if (term != yieldingTerm) {
             yieldingTerm = term;
-            draw(yields ? timing.electionTicks() : 0);
+            draw(yields ? (isFounding ? FOUNDER_YIELDS_TIMEOUTS : 1) * timing.electionTicks() : 0);
         }
     }
 
