@@ -62,6 +62,11 @@ public final class SimConnection {
         return line == null ? inFlight.size() < FRAMES_IN_FLIGHT_MAX : bufferedBytes < line.socketBufferBytes();
     }
 
+    /// Whether the receiver has ended without a notice, as in a power failure.
+    boolean isHalfOpen() {
+        return !broken && !to.isAlive();
+    }
+
     public boolean isBroken() {
         return broken;
     }

@@ -55,6 +55,7 @@ final class SimEchoes {
     private void repeat() {
         if (!link.isClosed()) {
             hurry();
+            link.keepAlive();
             from.after(PERIOD_NANOS, this::repeat);
         }
     }

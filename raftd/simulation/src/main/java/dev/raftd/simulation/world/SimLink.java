@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// A process's outgoing link to one peer. Like the daemon's link, it has a bounded queue and reconnects when its connection breaks.
 public final class SimLink {
     private static final int BACKOFF_DOUBLINGS_MAX = 4;
+    /// Far less than the kernel's two hours, but too long for a failover to rely on it.
+    private static final int KEEPALIVE_SECONDS = 90;
 
     private enum SimLinkState {
         CONNECTING,
@@ -31,6 +33,7 @@ public final class SimLink {
     /// Counts connection attempts, so that events from an earlier attempt can be ignored.
     private int attempt;
     private int failures;
+    private int halfOpenSeconds;
     private boolean closed;
     private boolean dropsMessages;
     /// When the link last went up or down.
@@ -112,6 +115,14 @@ public final class SimLink {
 
     void received() {
         lastReceivedNanos = world.events.nowNanos();
+    }
+
+    /// Stands for TCP's keepalive, which alone ends a half-open connection between two followers. Call it every second.
+    void keepAlive() {
+        halfOpenSeconds = connection != null && connection.isHalfOpen() ? halfOpenSeconds + 1 : 0;
+        if (connection != null && halfOpenSeconds >= KEEPALIVE_SECONDS) {
+            connection.fail();
+        }
     }
 
     private void checkSilence() {
