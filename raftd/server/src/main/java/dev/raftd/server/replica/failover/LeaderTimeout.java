@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The followers campaign in the order of the [Ranking], the first one right after the election timeout. With the default timing, that is
 /// after 11, 13, 15... ticks. Later attempts have random timeouts, because the order has evidently not helped. A member that has
-/// not known a leader since its start waits for one more election timeout if it is connected to a better one. A founder also waits while it
-/// is connected to nobody, and longer: its first timeout is so short that it would pass before the founders know each other.
+/// not known a leader since its start waits for one more election timeout if it is connected to a better one.
+///
+/// A founder waits for four more election timeouts instead, and also waits if it has no connection yet. Its first timeout can be as short
+/// as 0.2 s, and would otherwise expire before the founders have measured their round trips.
 ///
 /// Confined to the raft loop, except for [#isElectionExpected].
 final class LeaderTimeout {
