@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// @param option the option that has named it
 /// @param time   null for a revision
 public record Moment(String option, String text, @Nullable ZonedDateTime time, ZonedDateTime now) {
+    /// How the help names the value of every option that takes a moment.
+    public static final String LABEL = "REVISION|TIME";
+
     public static Moment parse(String option, String text) throws CommandException {
         ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
         if (text.matches("-?\\d+")) {
