@@ -1,6 +1,5 @@
 package dev.raftd.ctl.revert;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.TxnRequest.TxnCondition;
@@ -9,11 +8,7 @@ import dev.raftd.api.TxnRequest;
 import dev.raftd.api.TxnResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
-import dev.raftd.ctl.client.service.EtcdGateway;
 import dev.raftd.ctl.client.service.KeyClient;
-import dev.raftd.ctl.client.service.KeySpan;
-import dev.raftd.ctl.client.service.KeyTransaction;
-import dev.raftd.ctl.client.service.KvOperation;
 import dev.raftd.ctl.revert.RevertPlan.Effect;
 import dev.raftd.ctl.revert.RevertPlan.Step;
 import java.util.ArrayList;
@@ -98,18 +93,13 @@ public final class RevertWriter {
 
     private void send(List<Step> steps) throws RequestException {
         Step first = steps.getFirst();
-        if (first.bytes() > BATCH_BYTES) {
-            // only base64 is certain to fit into a request
-            JsonNode response = new EtcdGateway(cluster).run(transaction(first));
-            revision = EtcdGateway.revision(response);
-            count(first, response.path("succeeded").asBoolean());
-        } else if (steps.size() == 1) {
-            TxnResponse response = new KeyClient(cluster).transaction(transaction(first).plain().orElseThrow());
+        if (steps.size() == 1) {
+            TxnResponse response = new KeyClient(cluster).transaction(transaction(first));
             revision = response.revision();
             count(first, response.succeeded());
         } else {
             TxnResponse response = new KeyClient(cluster).transaction(new TxnRequest(null, steps.stream()
-                    .map(step -> new TxnOperation(null, null, null, null, null, null, transaction(step).plain().orElseThrow())).toList(),
+                    .map(step -> new TxnOperation(null, null, null, null, null, null, transaction(step))).toList(),
                     null));
             revision = response.revision();
             for (int i = 0; i < steps.size(); i++) {
@@ -118,12 +108,12 @@ public final class RevertWriter {
         }
     }
 
-    private static KeyTransaction transaction(Step step) {
-        KvOperation operation = step.effect() == Effect.DELETE
-                ? new KvOperation.DeleteKeys(KeySpan.between(step.key(), Bytes.EMPTY), false)
-                : new KvOperation.PutKey(step.key(), step.value(), step.lease(), false, false, false);
+    private static TxnRequest transaction(Step step) {
+        TxnOperation operation = step.effect() == Effect.DELETE
+                ? TxnOperation.delete(step.key(), false)
+                : TxnOperation.put(step.key(), step.value(), step.lease() == 0 ? null : Long.toHexString(step.lease()));
         TxnCondition isUnchanged = new TxnCondition(step.key(), null, step.modRevision(), null, null, null, null, null);
-        return new KeyTransaction(List.of(isUnchanged), List.of(operation), List.of());
+        return new TxnRequest(List.of(isUnchanged), List.of(operation), List.of());
     }
 
     private void count(Step step, boolean succeeded) {

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.client.service;
 
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.LeaseRequest;
 import dev.raftd.api.LeaseResponse;
 import dev.raftd.api.LeasesResponse;
@@ -28,6 +29,22 @@ public final class LeaseClient {
 
     public LeaseResponse get(String id) throws RequestException {
         return cluster.send(ApiRequest.read(new RequestTarget(Paths.LEASES).segment(id).toString(), LeaseResponse.class));
+    }
+
+    boolean exists(long id) throws RequestException {
+        try {
+            var _ = get(Long.toHexString(id));
+            return true;
+        } catch (RequestException e) {
+            if (e.is(ErrorCode.LEASE_NOT_FOUND)) {
+                return false;
+            }
+            // the member reads the keys of a lease only after it has found the lease
+            if (e.is(ErrorCode.PERMISSION_DENIED) || e.isTooLarge()) {
+                return true;
+            }
+            throw e;
+        }
     }
 
     /// Renews a lease. Safe to repeat.

@@ -9,11 +9,11 @@ import java.util.Map;
 public final class LiveLeases {
     private static final int KNOWN_MAX = 10_000;
 
-    private final EtcdGateway gateway;
+    private final LeaseClient client;
     private final Map<Long, Boolean> known = new HashMap<>();
 
     public LiveLeases(Cluster cluster) {
-        gateway = new EtcdGateway(cluster);
+        client = new LeaseClient(cluster);
     }
 
     public boolean contains(long lease) throws RequestException {
@@ -22,7 +22,7 @@ public final class LiveLeases {
             if (known.size() == KNOWN_MAX) {
                 known.clear();
             }
-            exists = gateway.lease(lease, false).path("TTL").asLong() >= 0;
+            exists = client.exists(lease);
             known.put(lease, exists);
         }
         return exists;

@@ -10,10 +10,8 @@ import dev.raftd.api.TxnRequest;
 import dev.raftd.api.TxnResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
-import dev.raftd.ctl.client.service.EtcdGateway;
 import dev.raftd.ctl.client.service.KeyClient;
 import dev.raftd.ctl.client.service.KeySelection;
-import dev.raftd.ctl.client.service.KvOperation.PutKey;
 import dev.raftd.ctl.client.service.KvOperation;
 import dev.raftd.ctl.client.service.LeaseClient;
 import dev.raftd.ctl.client.service.LiveLeases;
@@ -226,7 +224,7 @@ public final class ImportCommand implements Callable<Integer> {
         written++;
     }
 
-    /// etcd's API accepts larger values than raftd's own, so an export can contain them.
+    /// A transaction accepts larger values than a put, so an export can contain them.
     private static long putLarge(Cluster cluster, ExportedKey line) throws RequestException {
         try {
             return new KeyClient(cluster).put(line.key(), line.value(), null, line.lease()).revision();
@@ -234,8 +232,8 @@ public final class ImportCommand implements Callable<Integer> {
             if (!hasCode(e, ErrorCode.VALUE_TOO_LARGE) && !hasCode(e, ErrorCode.BODY_TOO_LARGE)) {
                 throw e;
             }
-            long lease = line.lease() == null ? 0 : KvOperation.leaseId(line.lease());
-            return EtcdGateway.revision(new EtcdGateway(cluster).run(new PutKey(line.key(), line.value(), lease, false, false, false)));
+            return new KeyClient(cluster)
+                    .transaction(new TxnRequest(null, List.of(TxnOperation.put(line.key(), line.value(), line.lease())), null)).revision();
         }
     }
 
