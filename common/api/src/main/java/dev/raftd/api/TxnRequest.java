@@ -30,16 +30,38 @@ public record TxnRequest(@JsonProperty("if") @Nullable List<TxnCondition> condit
         }
     }
 
-    /// An operation. Exactly one of `put`, `get`, `delete` and `txn` is set. For `put`, `get` and `delete`, the field's value is the key.
+    /// How a `get` reads its keys. Every field is optional.
     ///
-    /// @param value  the value for `put`
-    /// @param lease  the lease for `put`, hexadecimal
-    /// @param prefix whether `get` and `delete` apply to all keys with this prefix
-    /// @param txn    a nested transaction
+    /// @param revision the revision to read at
+    /// @param limit    the maximum number of keys, which applies after sorting
+    /// @param sort     `key` (the default), `value`, `version`, `createRevision` or `modRevision`
+    /// @param only     `keys` to omit the values, or `count` for only the number of keys
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record ReadOptions(@Nullable Long revision, @Nullable Long limit, @Nullable String sort, @Nullable Boolean descending,
+            @Nullable String only) {
+        public static final ReadOptions NONE = new ReadOptions(null, null, null, null, null);
+    }
+
+    /// An operation. Exactly one of `put`, `get`, `delete` and `txn` is set. For `put`, `get` and `delete`, the field's value is the key.
+    /// Members of 0.6.0 refuse the fields after `txn`.
+    ///
+    /// @param value    the value for `put`
+    /// @param lease    the lease for `put`, hexadecimal
+    /// @param prefix   whether `get` and `delete` apply to all keys with this prefix
+    /// @param txn      a nested transaction
+    /// @param end      `get` and `delete` apply to the keys up to but excluding this one; empty for no upper bound
+    /// @param previous whether `put` and `delete` return the keys as they were
+    /// @param keep     what `put` does not change: `value`, `lease` or both
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record TxnOperation(@Nullable Bytes put, @Nullable Bytes value, @Nullable String lease, @Nullable Bytes get,
-            @Nullable Bytes delete,
-            @Nullable Boolean prefix, @Nullable TxnRequest txn) {
+            @Nullable Bytes delete, @Nullable Boolean prefix, @Nullable TxnRequest txn, @Nullable Bytes end, @Nullable Boolean previous,
+            @Nullable List<String> keep, @Nullable ReadOptions read) {
+        /// An operation that members of every release accept.
+        public TxnOperation(@Nullable Bytes put, @Nullable Bytes value, @Nullable String lease, @Nullable Bytes get, @Nullable Bytes delete,
+                @Nullable Boolean prefix, @Nullable TxnRequest txn) {
+            this(put, value, lease, get, delete, prefix, txn, null, null, null, null);
+        }
+
         public static TxnOperation put(Bytes key, Bytes value, @Nullable String lease) {
             return new TxnOperation(key, value, lease, null, null, null, null);
         }

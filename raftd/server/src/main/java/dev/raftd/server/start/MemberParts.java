@@ -202,7 +202,7 @@ final class MemberParts {
         routes.add(
                 RecoveryEndpoint.route(() -> advisor.advice(peerView(replica), archiver == null ? List.of() : archiver.status().lost(),
                         replica.view().store(), transport().links())));
-        ClientServer clients = ClientPort.create(http, gate, etcd.methods(), etcd.jsonPaths(), routes, registry);
+        ClientServer clients = ClientPort.create(http, gate, etcd.methods(), etcd.jsonPaths(), routes, etcd::responder, registry);
         transport().serve(clients);
 
         gate.budgets().exportTo(registry);

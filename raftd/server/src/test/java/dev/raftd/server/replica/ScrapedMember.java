@@ -54,7 +54,7 @@ final class ScrapedMember implements AutoCloseable {
                 new EtcdServices.LocalMember(cluster.clusterId, id, 1_000, replica::term, replica::revision, _ -> -1),
                 new EtcdServices.Limits(1, Duration.ofMinutes(10), false), gate, Runnable::run);
         PrometheusRegistry registry = new PrometheusRegistry();
-        server = ClientPort.create(config, gate, etcd.methods(), etcd.jsonPaths(), etcd.routes(), registry);
+        server = ClientPort.create(config, gate, etcd.methods(), etcd.jsonPaths(), etcd.routes(), etcd::responder, registry);
         replica.inspection().exportTo(registry);
         port = FakeRequests.start(server);
     }

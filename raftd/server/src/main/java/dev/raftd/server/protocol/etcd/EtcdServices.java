@@ -1,5 +1,6 @@
 package dev.raftd.server.protocol.etcd;
 
+import dev.raftd.api.TxnResponse.Responder;
 import dev.raftd.server.access.gate.Gate;
 import dev.raftd.server.protocol.grpc.GrpcRoute;
 import dev.raftd.server.protocol.grpc.JsonMethod;
@@ -22,6 +23,7 @@ public final class EtcdServices {
 
     private final Map<String, GrpcRoute> methods = new HashMap<>();
     private final CallGuard guard;
+    private final Headers headers;
     private final ChangeRetries changeRetries;
     private final WatchService watchService;
     private final HealthService healthService;
@@ -49,7 +51,7 @@ public final class EtcdServices {
     /// @param background runs tasks that read the whole store or wait for the disk
     public EtcdServices(LocalMember member, Limits limits, Gate gate, Executor background) {
         this.background = background;
-        Headers headers = new Headers(member.clusterId, member.id, member.term, member.revision, gate::leader);
+        headers = new Headers(member.clusterId, member.id, member.term, member.revision, gate::leader);
         methods.putAll(new KvService(gate, headers).methods());
         // etcd's request timeout
         changeRetries = new ChangeRetries(ticks(5_000 + 2 * member.electionMillis));
@@ -103,5 +105,11 @@ public final class EtcdServices {
     /// The methods that are also served as JSON, by request path.
     public Map<String, JsonMethod> jsonPaths() {
         return JsonPaths.all();
+    }
+
+    /// What the header of a response says about this member, for clients that get their keys through `/v1`.
+    public Responder responder() {
+        return new Responder(Long.toUnsignedString(headers.clusterId()), Long.toUnsignedString(headers.memberId()),
+                headers.term().getAsLong(), Long.toUnsignedString(headers.leader().getAsLong()));
     }
 }

@@ -34,6 +34,7 @@ import dev.raftd.server.store.mvcc.KeyVersion;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -157,13 +158,22 @@ final class KvEndpoint {
     }
 
     void range(ClientRequest request, Exchange exchange) throws BadRequestException {
-        Query query = request.query("prefix", "page", "limit", SERIALIZABLE, REVISION, "keysOnly", "count");
+        Query query = request.query("prefix", "from", "end", "page", "limit", SERIALIZABLE, REVISION, "keysOnly", "count");
         Bytes prefixParameter = query.bytes("prefix");
         Bytes prefix = prefixParameter == null ? Bytes.EMPTY : prefixParameter;
+        Bytes from = query.bytes("from");
+        Bytes end = query.bytes("end");
+        if (prefixParameter != null && (from != null || end != null)) {
+            throw BadRequestException
+                    .invalid("parameters prefix and " + (from != null ? "from" : "end") + " cannot be combined; remove one of them");
+        }
+        KeyRange range = prefixParameter != null
+                ? KeyRange.prefix(prefix)
+                : between(Objects.requireNonNullElse(from, Bytes.EMPTY), Objects.requireNonNullElse(end, Bytes.EMPTY));
         PageToken after = PageToken.parse(prefix, query.text("page"));
         int limit = query.limit("limit", limits.counts().items().rangeKeysMax(), limits.counts().items().rangeKeysMax());
         long revision = query.number(REVISION, 0, 1);
-        RangeQuery withValues = RangeQuery.of(KeyRange.prefix(prefix)).at(after == null ? revision : after.revision(revision));
+        RangeQuery withValues = RangeQuery.of(range).at(after == null ? revision : after.revision(revision));
         boolean countOnly = query.flag("count");
         RangeQuery keys = query.flag("keysOnly") ? withValues.keysOnly() : withValues;
         for (String other : List.of("limit", "page", "keysOnly")) {
@@ -181,6 +191,11 @@ final class KvEndpoint {
                 page(store, keys, new KeyPage(prefix, after, limit), exchange);
             }
         }));
+    }
+
+    /// An empty bound leaves its side of the range open.
+    static KeyRange between(Bytes from, Bytes end) {
+        return new KeyRange(from.isEmpty() ? KeyRange.ALL.from() : from, end);
     }
 
     /// The revision that a query reads.

@@ -7,6 +7,7 @@ import dev.raftd.server.store.kv.KeyRange;
 import dev.raftd.server.store.kv.RangeQuery;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Keys are in Base64, because percent-encoding could triple their length.
 ///
 /// @param start    the last key, or its first bytes if it is long
-/// @param count    number of keys that begin with `start`, up to and including the last key; 0 if `start` is the whole key
+/// @param count    number of requested keys that begin with `start`, up to and including the last key; 0 if `start` is the whole key
 /// @param revision the revision to which the count applies; 0 if there is no count
 record PageToken(Bytes start, long count, long revision) {
     private static final int START_BYTES = 1 << 10;
@@ -31,7 +32,7 @@ record PageToken(Bytes start, long count, long revision) {
             return new PageToken(last, 0, 0);
         }
         Bytes start = Bytes.of(Arrays.copyOf(last.array(), prefix.size() + START_BYTES));
-        RangeQuery keys = RangeQuery.of(new KeyRange(start, KeyRange.after(last))).at(revision).countOnly();
+        RangeQuery keys = RangeQuery.of(store.partsOf(new KeyRange(start, KeyRange.after(last))).getFirst()).at(revision).countOnly();
         return new PageToken(start, store.range(keys).count(), revision);
     }
 
@@ -76,6 +77,8 @@ record PageToken(Bytes start, long count, long revision) {
 
     /// The last key of the previous page.
     Bytes lastKey(KeyView store) {
-        return count == 0 ? start : store.key(KeyRange.prefix(start), revision, count);
+        // the requested range can begin or end among the keys that share the start
+        List<KeyRange> counted = count == 0 ? List.of() : store.partsOf(KeyRange.prefix(start));
+        return counted.isEmpty() ? start : store.key(counted.getFirst(), revision, count);
     }
 }

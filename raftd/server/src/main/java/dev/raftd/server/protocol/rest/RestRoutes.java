@@ -1,6 +1,7 @@
 package dev.raftd.server.protocol.rest;
 
 import dev.raftd.api.Paths;
+import dev.raftd.api.TxnResponse.Responder;
 import dev.raftd.server.access.gate.Access;
 import dev.raftd.server.access.gate.Gate;
 import dev.raftd.server.network.net.HttpConfig;
@@ -8,6 +9,7 @@ import dev.raftd.server.network.net.ListenerRole;
 import dev.raftd.server.protocol.http.Route;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// The routes of this package, and what a caller needs for each.
 public final class RestRoutes {
@@ -17,9 +19,9 @@ public final class RestRoutes {
 
     private RestRoutes() {}
 
-    public static List<Route> of(Gate gate, HttpConfig.HttpLimits limits) {
+    public static List<Route> of(Gate gate, HttpConfig.HttpLimits limits, Supplier<Responder> responder) {
         KvEndpoint kv = new KvEndpoint(gate, limits);
-        TxnEndpoint transactions = new TxnEndpoint(gate);
+        TxnEndpoint transactions = new TxnEndpoint(gate, responder);
         HistoryEndpoint history = new HistoryEndpoint(gate, limits.sizes().rangeBytesMax());
         WatchEndpoint watches = new WatchEndpoint(gate, limits.times().progressMillis());
         LeaseEndpoint leases = new LeaseEndpoint(gate);

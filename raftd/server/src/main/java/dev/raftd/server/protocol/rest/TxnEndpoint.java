@@ -7,15 +7,19 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.CompactRequest;
 import dev.raftd.api.DeleteResponse;
 import dev.raftd.api.KeyChange;
+import dev.raftd.api.Paths;
 import dev.raftd.api.RevisionResponse;
 import dev.raftd.api.TxnRequest;
-import dev.raftd.api.TxnResponse;
+import dev.raftd.api.TxnRequest.ReadOptions;
+import dev.raftd.api.TxnResponse.Responder;
 import dev.raftd.server.access.gate.Answer;
 import dev.raftd.server.access.gate.Gate;
+import dev.raftd.server.base.reply.Reply;
 import dev.raftd.server.protocol.http.BadRequestException;
 import dev.raftd.server.protocol.http.ClientRequest;
 import dev.raftd.server.protocol.http.Exchange;
 import dev.raftd.server.protocol.http.JsonBodies;
+import dev.raftd.server.protocol.http.Query;
 import dev.raftd.server.replica.pending.CommandResult;
 import dev.raftd.server.replica.pending.KeyWriteReply;
 import dev.raftd.server.store.kv.Compare;
@@ -23,12 +27,15 @@ import dev.raftd.server.store.kv.KeyRange;
 import dev.raftd.server.store.kv.Operation;
 import dev.raftd.server.store.kv.OperationResult;
 import dev.raftd.server.store.kv.RangeQuery;
+import dev.raftd.server.store.kv.RequestId;
 import dev.raftd.server.store.kv.Write;
 import dev.raftd.server.store.kv.WriteResult;
 import dev.raftd.server.store.mvcc.KeyVersion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Transactions, deletes by prefix and compaction.
@@ -36,12 +43,13 @@ final class TxnEndpoint {
     private final ObjectReader txnReader = JsonBodies.reader(TxnRequest.class)
             .without(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
     private final ObjectReader compactReader = JsonBodies.reader(CompactRequest.class);
-    private final ObjectWriter txnResponses = JsonBodies.writer(TxnResponse.class);
     private final ObjectWriter deleteResponses = JsonBodies.writer(DeleteResponse.class);
     private final ObjectWriter revisionResponses = JsonBodies.writer(RevisionResponse.class);
     private final Gate gate;
+    private final Supplier<Responder> responder;
 
-    TxnEndpoint(Gate gate) {
+    TxnEndpoint(Gate gate, Supplier<Responder> responder) {
+        this.responder = responder;
         this.gate = gate;
     }
 
@@ -57,15 +65,32 @@ final class TxnEndpoint {
     }
 
     void transaction(ClientRequest request, Exchange exchange) throws BadRequestException {
-        request.query();
+        Query query = request.query("details", "serializable");
+        boolean details = query.flag("details");
+        boolean serializable = query.flag("serializable");
         Write write = write(JsonBodies.read(txnReader, request.body()));
-        gate.keys().write(exchange.caller(), write, KvEndpoint.requestId(request), exchange::later, exchange.reply((Answer answer) -> {
-            switch (answer) {
-                case Answer.Small(CommandResult done) ->
-                    ifApplied(exchange, done, applied -> exchange.json(txnResponses, TxnResults.of(applied)));
-                case Answer.Large large -> exchange.respond(JsonBodies.MEDIA_TYPE, large.body(TxnResults::write));
-            }
-        }));
+        RequestId id = KvEndpoint.requestId(request);
+        // only the log can remember the result for a request id
+        boolean needsLog = id != null || !write.isReadOnly();
+        if (serializable && needsLog) {
+            throw BadRequestException.invalid("a transaction with a put, a delete, a session or an " + Paths.IDEMPOTENCY_KEY
+                    + " cannot be serializable; remove the parameter");
+        }
+        Reply<Answer> reply = exchange.reply((Answer answer) -> respond(write, details ? responder.get() : null, answer, exchange));
+        if (needsLog) {
+            gate.keys().write(exchange.caller(), write, id, exchange::later, reply);
+        } else {
+            gate.keys().read(exchange.caller(), write, serializable, exchange::later, reply);
+        }
+    }
+
+    private static void respond(Write write, @Nullable Responder member, Answer answer, Exchange exchange) {
+        switch (answer) {
+            case Answer.Small(CommandResult done) ->
+                ifApplied(exchange, done, applied -> exchange.ok(JsonBodies.MEDIA_TYPE, TxnResults.of(write, member, applied)));
+            case Answer.Large large ->
+                exchange.respond(JsonBodies.MEDIA_TYPE, large.body((result, out) -> TxnResults.write(write, member, result, out)));
+        }
     }
 
     private static Write write(TxnRequest request) throws BadRequestException {
@@ -120,8 +145,7 @@ final class TxnEndpoint {
             case "!=" -> Compare.Relation.NOT_EQUAL;
             case "<" -> Compare.Relation.LESS;
             case ">" -> Compare.Relation.GREATER;
-            default -> throw BadRequestException
-                    .invalid("relation is " + BadRequestException.quoted(text) + "; it must be one of =, !=, < and >");
+            default -> throw unknownWord("relation", text, "=, !=, < and >");
         };
     }
 
@@ -137,28 +161,94 @@ final class TxnEndpoint {
         Bytes put = step.put();
         Bytes get = step.get();
         Bytes delete = step.delete();
-        if (put == null && (step.value() != null || step.lease() != null)) {
-            String field = step.value() != null ? "value" : "lease";
-            throw BadRequestException.invalid("a step without \"put\" has the field \"" + field + "\"; remove the field");
-        }
-        if (step.txn() != null && Boolean.TRUE.equals(step.prefix())) {
-            throw BadRequestException.invalid("a step has both \"txn\" and \"prefix\"; remove \"prefix\"");
+        requireAction(put != null, "\"put\"", "value", step.value());
+        requireAction(put != null, "\"put\"", "lease", step.lease());
+        requireAction(put != null, "\"put\"", "keep", step.keep());
+        requireAction(get != null, "\"get\"", "read", step.read());
+        requireAction(get != null || delete != null, "\"get\" or \"delete\"", "end", step.end());
+        requireAction(put != null || delete != null, "\"put\" or \"delete\"", "previous", step.previous());
+        boolean prefix = Boolean.TRUE.equals(step.prefix());
+        if (prefix && (step.txn() != null || step.end() != null)) {
+            throw BadRequestException
+                    .invalid("a step has both \"" + (step.txn() != null ? "txn" : "end") + "\" and \"prefix\"; remove \"prefix\"");
         }
         if (step.txn() != null && put == null && get == null && delete == null) {
             return write(step.txn());
         }
         boolean hasOneAction = step.txn() == null && (put == null ? 0 : 1) + (get == null ? 0 : 1) + (delete == null ? 0 : 1) == 1;
         Bytes key = put != null ? put : get != null ? get : delete;
-        boolean prefix = Boolean.TRUE.equals(step.prefix());
-        if (!hasOneAction || key == null || key.isEmpty() && !prefix || put != null && (step.value() == null || prefix)) {
-            throw BadRequestException
-                    .invalid("a step is incomplete; it needs exactly one of put (with a value), get, delete and txn");
+        if (!hasOneAction || key == null || key.isEmpty() && !prefix && step.end() == null || put != null && prefix) {
+            throw incompleteStep();
         }
         if (put != null) {
-            return new Operation.Put(put, step.value(), LeaseIds.parse(step.lease(), 0), false);
+            return put(put, step);
         }
-        KeyRange keys = prefix ? KeyRange.prefix(key) : KeyRange.of(key);
-        return get != null ? RangeQuery.of(keys) : new Operation.Delete(keys, false);
+        KeyRange keys = prefix ? KeyRange.prefix(key) : step.end() != null ? KvEndpoint.between(key, step.end()) : KeyRange.of(key);
+        return get != null
+                ? query(keys, Objects.requireNonNullElse(step.read(), ReadOptions.NONE))
+                : new Operation.Delete(keys, Boolean.TRUE.equals(step.previous()));
+    }
+
+    private static void requireAction(boolean hasAction, String action, String field, @Nullable Object value) throws BadRequestException {
+        if (value != null && !hasAction) {
+            throw BadRequestException.invalid("a step without " + action + " has the field \"" + field + "\"; remove the field");
+        }
+    }
+
+    private static BadRequestException incompleteStep() {
+        return BadRequestException.invalid("a step is incomplete; it needs exactly one of put (with a value), get, delete and txn");
+    }
+
+    private static Operation.Put put(Bytes key, TxnRequest.TxnOperation step) throws BadRequestException {
+        List<String> keep = orEmpty(step.keep());
+        for (String field : keep) {
+            Object given = switch (String.valueOf(field)) {
+                case "value" -> step.value();
+                case "lease" -> step.lease();
+                default -> throw unknownWord("keep", String.valueOf(field), "value and lease");
+            };
+            if (given != null) {
+                throw BadRequestException.invalid("a put both sets and keeps its " + field + "; remove one of them");
+            }
+        }
+        if (step.value() == null && !keep.contains("value")) {
+            throw incompleteStep();
+        }
+        Long lease = keep.contains("lease") ? null : Long.valueOf(LeaseIds.parse(step.lease(), 0));
+        return new Operation.Put(key, step.value(), lease, Boolean.TRUE.equals(step.previous()));
+    }
+
+    private static RangeQuery query(KeyRange keys, ReadOptions read) throws BadRequestException {
+        String sort = Objects.requireNonNullElse(read.sort(), "key");
+        RangeQuery.Target target = switch (sort) {
+            case "key" -> RangeQuery.Target.KEY;
+            case "value" -> RangeQuery.Target.VALUE;
+            case "version" -> RangeQuery.Target.VERSION;
+            case "createRevision" -> RangeQuery.Target.CREATE_REVISION;
+            case "modRevision" -> RangeQuery.Target.MOD_REVISION;
+            default -> throw unknownWord("sort", sort, "key, value, version, createRevision and modRevision");
+        };
+        String only = read.only();
+        RangeQuery.Detail detail = switch (only) {
+            case null -> RangeQuery.Detail.KEYS_AND_VALUES;
+            case "keys" -> RangeQuery.Detail.KEYS_ONLY;
+            case "count" -> RangeQuery.Detail.COUNT_ONLY;
+            default -> throw unknownWord("only", only, "keys and count");
+        };
+        return new RangeQuery(keys, positive("revision", read.revision()), RangeQuery.Filter.NONE,
+                new RangeQuery.RangeOrder(target, Boolean.TRUE.equals(read.descending())), positive("limit", read.limit()), detail);
+    }
+
+    /// Returns 0 if the field is missing.
+    private static long positive(String field, @Nullable Long value) throws BadRequestException {
+        if (value != null && value < 1) {
+            throw BadRequestException.invalid(field + " is " + value + "; it must be 1 or more");
+        }
+        return value == null ? 0 : value;
+    }
+
+    private static BadRequestException unknownWord(String field, String word, String allowed) {
+        return BadRequestException.invalid(field + " is " + BadRequestException.quoted(word) + "; it must be one of " + allowed);
     }
 
     void deletePrefix(ClientRequest request, Exchange exchange) throws BadRequestException {

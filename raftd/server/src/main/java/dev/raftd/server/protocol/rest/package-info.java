@@ -1,6 +1,6 @@
 /// The `/v1` endpoints for keys, transactions, watches, leases and members; see [dev.raftd.api.Paths].
 ///
-///     RestRoutes.of(gate, limits)     // for the ClientServer
+///     RestRoutes.of(gate, limits, responder)     // for the ClientServer
 ///
 /// An endpoint parses its request, calls the gate with the request's caller, and encodes the answer. It checks no limits and makes no
 /// decisions about Raft or the store.

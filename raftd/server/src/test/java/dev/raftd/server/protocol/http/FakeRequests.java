@@ -38,6 +38,7 @@ import dev.raftd.api.StatusResponse.StoreStatus;
 import dev.raftd.api.StatusResponse.Totals;
 import dev.raftd.api.StatusResponse.WatchStatus;
 import dev.raftd.api.TransferResponse;
+import dev.raftd.api.TxnResponse.Responder;
 import dev.raftd.raft.EntryId;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
@@ -196,7 +197,7 @@ public final class FakeRequests implements Requests, Inspection {
         services = etcd(gate, config.id(), false, _ -> -1);
         return ClientPort.create(config, gate, services.methods(), services.jsonPaths(),
                 Stream.concat(services.routes().stream(), ArchiveEndpoint.routes(gate, null, new RevisionTimes()).stream()).toList(),
-                new PrometheusRegistry());
+                services::responder, new PrometheusRegistry());
     }
 
     public ClientServer port(long id) {
@@ -207,7 +208,8 @@ public final class FakeRequests implements Requests, Inspection {
     ClientServer port(HttpConfig config, Map<String, GrpcMethod> methods) {
         Map<String, GrpcRoute> routes = new HashMap<>();
         methods.forEach((path, method) -> routes.put(path, new GrpcRoute(Access.NONE, method)));
-        return ClientPort.create(config, gate(config), routes, Map.of(), List.of(), new PrometheusRegistry());
+        return ClientPort.create(config, gate(config), routes, Map.of(), List.of(), () -> new Responder("9", "1", 3, "1"),
+                new PrometheusRegistry());
     }
 
     /// etcd's services of a member with this id.
