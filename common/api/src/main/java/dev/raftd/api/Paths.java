@@ -69,6 +69,7 @@ public final class Paths {
     public static final String KV = "/v1/kv";
     public static final String PROPOSE = "/v1/propose";
     public static final String HISTORY = "/v1/history";
+    public static final String CHANGES = "/v1/changes";
     public static final String TXN = "/v1/txn";
     public static final String COMPACT = "/v1/compact";
     public static final String WATCH = "/v1/watch";
@@ -125,6 +126,7 @@ public final class Paths {
     public static final String BACKUP_VERIFY = "/v1/backup/verify";
     public static final String BACKUP_REVISION = "/v1/backup/revision";
     public static final String BACKUP_KEYS = "/v1/backup/keys";
+    public static final String BACKUP_CHANGES = "/v1/backup/changes";
     public static final String BACKUP_ACCEPT = "/v1/backup/accept";
     public static final String BACKUP_TAKE_OVER = "/v1/backup/take-over";
     public static final String BACKUP_ALARM = "/v1/backup/alarm";

@@ -2,12 +2,10 @@ package dev.raftd.ctl.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import dev.raftd.api.ChangeAuthors.ChangeAuthor;
 import dev.raftd.ctl.kubernetes.ChangeDiff.FieldChange;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.Style;
-import dev.raftd.ctl.view.AuthoredHistory;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -27,17 +25,17 @@ public final class DiffView {
 
     private DiffView() {}
 
-    public static void print(ChangeDiff diff, boolean showsKey, LineOutput out) {
-        ChangeAuthor author = diff.author();
+    /// @param origin when and by which client the write was made; empty if that is unknown
+    public static void print(ChangeDiff diff, boolean showsKey, String origin, LineOutput out) {
         out.line(Style.HEADING, Printable.line(diff.event() + (showsKey ? " " + Printable.word(diff.key()) : "") + "  revision "
                 + diff.revision() + (diff.manager() == null ? "" : "  manager " + diff.manager())
                 + (diff.subresource() == null ? "" : " (" + diff.subresource() + ")")
-                + (author == null ? "" : "  " + AuthoredHistory.timeAndClient(author))));
+                + (origin.isEmpty() ? "" : "  " + origin)));
         diff.differences().forEach(change -> print(change, out));
         if (diff.error() != null) {
             out.line(Style.BAD, Printable.line("  cannot compare: " + diff.error()));
         } else if (diff.isTruncated()) {
-            out.line(Style.FAINT, "  … and more; compare the outputs of 'raftctl get KEY --rev N --decode yaml'");
+            out.line(Style.FAINT, "  … and more; compare the outputs of 'raftctl get KEY --at N --decode yaml'");
         } else if (diff.differences().isEmpty() && diff.event().equals("changed")) {
             out.line(Style.FAINT, "  no field has changed");
         }

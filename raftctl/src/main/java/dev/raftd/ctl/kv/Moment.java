@@ -62,6 +62,20 @@ public record Moment(String option, String text, @Nullable ZonedDateTime time, Z
         return found.revision();
     }
 
+    /// Like [#revision], but a time before the cluster's first change means the empty store. That is right for the bounds of a list of
+    /// changes. For a read or a revert, such a time is more likely a mistake.
+    public long revisionOrStart(Invocation invocation) throws CommandException, RequestException {
+        try {
+            return revision(invocation);
+        } catch (RequestException e) {
+            boolean isUnknown = e.is(ErrorCode.NO_ARCHIVE) || e.is(ErrorCode.NOT_IN_ARCHIVE);
+            if (time != null && isUnknown && RevisionLookup.isBeforeFirstChange(invocation.cluster(), time.toInstant().toEpochMilli())) {
+                return 1;
+            }
+            throw e;
+        }
+    }
+
     /// The archive has failed to supply the keys of a revision that the store has compacted.
     public static RequestException withoutArchive(RequestException e, RequestException compacted) {
         return withoutArchive(e, compacted.problem().detail(),

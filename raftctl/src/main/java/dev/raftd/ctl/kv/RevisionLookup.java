@@ -1,12 +1,18 @@
 package dev.raftd.ctl.kv;
 
+import dev.raftd.api.ArchiveFrame;
+import dev.raftd.api.Bytes;
+import dev.raftd.api.ChangesResponse;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.MembersResponse;
+import dev.raftd.api.PastChange.ChangeFilter;
+import dev.raftd.api.PastChange;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.service.ArchiveClient;
+import dev.raftd.ctl.client.service.ChangeSelection;
 import dev.raftd.ctl.client.service.MemberClient;
 import dev.raftd.ctl.session.ProgressLine;
 import dev.raftd.ctl.survey.ClusterSurvey;
@@ -45,6 +51,34 @@ final class RevisionLookup {
         FoundRevision best = Stream.concat(Stream.ofNullable(own), askOthers().stream())
                 .max(Comparator.comparing(FoundRevision::isExact).thenComparingLong(FoundRevision::revision)).orElse(null);
         return best != null && best.isExact ? best : askArchive(best);
+    }
+
+    /// False if neither the member nor the archive knows when revision 2 was committed.
+    static boolean isBeforeFirstChange(Cluster cluster, long millis) throws RequestException {
+        ChangeSelection all = new ChangeSelection(Bytes.EMPTY, true, ChangeFilter.ALL, false, false);
+        try {
+            ChangesResponse head = cluster.send(all.head());
+            if (head.revision() == 1) {
+                return true;
+            }
+            Long first = head.compacted() > 1 ? null : firstTime(cluster.send(all.page(1, 2, null)).changes());
+            if (first == null) {
+                try (ArchiveClient.ChangeFrames frames = new ArchiveClient(cluster, _ -> {}).changes(all, 1, 2)) {
+                    ArchiveFrame frame = frames.next();
+                    first = frame == null ? null : firstTime(frame.changes());
+                }
+            }
+            return first != null && millis < first;
+        } catch (RequestException e) {
+            if (e.kind() == RequestException.RequestFailure.INTERRUPTED) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private static @Nullable Long firstTime(@Nullable List<PastChange> changes) {
+        return changes == null || changes.isEmpty() ? null : changes.getFirst().atMillis();
     }
 
     private @Nullable FoundRevision ask(Cluster member) throws RequestException {

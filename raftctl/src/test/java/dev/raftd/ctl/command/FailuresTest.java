@@ -3,8 +3,8 @@ package dev.raftd.ctl.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.raftd.api.ChangesResponse;
 import dev.raftd.api.ErrorCode;
-import dev.raftd.api.HistoryResponse;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.TxnResponse;
 import dev.raftd.ctl.client.ClientSecurity;
@@ -61,7 +61,7 @@ class FailuresTest {
     void missingObjectExitsWith6() {
         member.refuse("GET /v1/kv/k", ErrorCode.KEY_NOT_FOUND, null).refuse("GET /v1/leases/1a", ErrorCode.LEASE_NOT_FOUND, null)
                 .refuse("POST /v1/members/4/promote", ErrorCode.MEMBER_NOT_FOUND, Outcome.NOT_APPLIED)
-                .on("GET /v1/history", new HistoryResponse(7, List.of(), null));
+                .on("GET /v1/changes", new ChangesResponse(7, 0, List.of(), null));
         assertThat(run("get", "k").status()).isEqualTo(6);
         assertThat(run("history", "k").status()).isEqualTo(6);
         assertThat(run("lease", "ttl", "1a").status()).isEqualTo(6);

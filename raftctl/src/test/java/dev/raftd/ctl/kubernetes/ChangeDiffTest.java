@@ -26,7 +26,7 @@ class ChangeDiffTest {
     }
 
     private static String text(KeyChange change, boolean showsSecrets) {
-        return printed(out -> DiffView.print(ChangeDiff.of(change, null, null, showsSecrets), false, out));
+        return printed(out -> DiffView.print(ChangeDiff.of(change, null, null, showsSecrets), false, "", out));
     }
 
     private static List<String> lines(String before, String after) {

@@ -134,7 +134,7 @@ class StoredValueTest {
             bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
             Bytes damaged = Bytes.of(bytes);
             ChangeDiff diff = ChangeDiff.of(new KeyChange(KEY, damaged, 2, 2, null, stored(name)), null, null, false);
-            String text = printed(out -> DiffView.print(diff, true, out));
+            String text = printed(out -> DiffView.print(diff, true, "", out));
             try {
                 JsonNode value = StoredValue.decode(damaged);
                 text += printed(out -> ObjectPrinter.json(out).print(value));

@@ -66,6 +66,30 @@ public final class ArchiveClient {
         return new KeyCursor(() -> next(frames, ArchiveFrame::kvs), frames::close);
     }
 
+    /// The frames that have `changes` or `missing`.
+    public final class ChangeFrames implements AutoCloseable {
+        private final JsonLines<ArchiveFrame> frames;
+
+        private ChangeFrames(JsonLines<ArchiveFrame> frames) {
+            this.frames = frames;
+        }
+
+        /// Null after the last one.
+        public @Nullable ArchiveFrame next() throws RequestException {
+            return ArchiveClient.this.next(frames, frame -> frame.changes() != null || frame.missing() != null ? frame : null);
+        }
+
+        @Override
+        public void close() {
+            frames.close();
+        }
+    }
+
+    /// @param since the revision after which the list starts; 0 for the oldest change in the archive
+    public ChangeFrames changes(ChangeSelection selection, long since, long until) throws RequestException {
+        return new ChangeFrames(cluster.stream(selection.target(Paths.BACKUP_CHANGES, since, until).toString(), ArchiveFrame.class));
+    }
+
     private <T> T result(String target, Function<ArchiveFrame, @Nullable T> field) throws RequestException {
         try (JsonLines<ArchiveFrame> frames = cluster.stream(target, ArchiveFrame.class)) {
             T result = next(frames, field);

@@ -16,7 +16,6 @@ import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.RequestTarget;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /// Fetches what the members know about problems and their causes: evidence, incidents, usage, metrics and process logs.
 public final class DiagnosisClient {
@@ -82,14 +81,7 @@ public final class DiagnosisClient {
 
     /// The authors of the recent changes of a key, from all members.
     public ChangeAuthors authors(Bytes key) throws RequestException {
-        return authors(key, null);
-    }
-
-    /// @param before the previous page's `next` field, null for the newest changes
-    public ChangeAuthors authors(Bytes key, @Nullable Long before) throws RequestException {
-        RequestTarget target = new RequestTarget(Paths.AUTHORS).parameter("key", key);
-        return cluster
-                .send(ApiRequest.read((before == null ? target : target.parameter("before", before)).toString(), ChangeAuthors.class));
+        return cluster.send(ApiRequest.read(new RequestTarget(Paths.AUTHORS).parameter("key", key).toString(), ChangeAuthors.class));
     }
 
     /// The connected member's metrics in the Prometheus text format.

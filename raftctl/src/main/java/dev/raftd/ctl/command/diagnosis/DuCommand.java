@@ -7,13 +7,16 @@ import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.service.DiagnosisClient;
 import dev.raftd.ctl.client.service.KeyClient;
 import dev.raftd.ctl.client.service.KeySelection;
+import dev.raftd.ctl.kv.PrefixOption;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
 import dev.raftd.ctl.view.SpaceView;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,7 +29,10 @@ public final class DuCommand implements Callable<Integer> {
     private final Invocation invocation;
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Count only keys that start with this text.")
-    private String prefix = "";
+    private @Nullable String argument;
+
+    @Mixin
+    private PrefixOption prefix = new PrefixOption();
 
     @Option(names = "--depth", paramLabel = "N", defaultValue = "2", description = "Levels below the prefix (default: ${DEFAULT-VALUE}).")
     private int depth;
@@ -43,7 +49,7 @@ public final class DuCommand implements Callable<Integer> {
     public Integer call() throws CommandException, RequestException {
         requireWithin("--depth", depth, 0, DEPTH_MAX);
         requireWithin("--limit", limit, 1, LIMIT_MAX);
-        Bytes start = Bytes.utf8(prefix);
+        Bytes start = Bytes.utf8(prefix.orArgument(argument));
         SpaceResponse space = new DiagnosisClient(invocation.cluster()).space(start, depth, limit);
         Boolean reported = space.partial();
         boolean isPartial = reported != null ? reported : isDenied(start);

@@ -12,6 +12,9 @@ import dev.raftd.ctl.client.service.KeySelection;
 import dev.raftd.ctl.client.service.KeyWatch;
 import dev.raftd.ctl.client.service.ReportedKeys;
 import dev.raftd.ctl.kv.DiffOutput;
+import dev.raftd.ctl.kv.Moment;
+import dev.raftd.ctl.kv.PrefixOption;
+import dev.raftd.ctl.kv.SinceOption;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.session.ChildProcess;
 import dev.raftd.ctl.session.CommandException;
@@ -52,6 +55,8 @@ public final class WatchCommand implements Callable<Integer> {
     private final Invocation invocation;
     private final ReportedKeys reported = new ReportedKeys();
     private volatile boolean isInterrupted;
+    private boolean prefix;
+    private boolean isPrefixTheOptionsValue;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -63,14 +68,18 @@ public final class WatchCommand implements Callable<Integer> {
     @Parameters(index = "1..*", paramLabel = "COMMAND", description = "Command to run for each change.")
     private List<String> command = new ArrayList<>();
 
-    @Option(names = "--prefix", description = "Watch all keys that start with KEY, or all keys if KEY is omitted.")
-    private boolean prefix;
+    @Mixin
+    private PrefixOption prefixOption = new PrefixOption();
 
     @Option(names = "--end", paramLabel = "END", description = "Watch the keys from KEY up to but excluding END.")
     private @Nullable String end;
 
-    @Option(names = "--from", paramLabel = "REVISION", description = "First revision to print (default: only new changes).")
-    private @Nullable Long from;
+    @Mixin
+    private SinceOption since = new SinceOption();
+
+    @Option(names = "--from", paramLabel = Moment.LABEL, //
+            description = "First revision to print, or a time as for --since (default: only new changes).")
+    private @Nullable String from;
 
     @Option(names = "--rev", paramLabel = "REVISION", description = "etcdctl's option: like --from, but 0 means only new changes.")
     private long revision;
@@ -94,17 +103,21 @@ public final class WatchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
+        takePrefix();
         takeEnd();
-        if (revision < 0 || (revision > 0 && from != null)) {
-            throw CommandException.usage("usage", revision < 0 ? "--rev must be 0 or more" : "--rev and --from cannot be combined",
-                    "see 'raftctl watch --help'");
+        if (revision < 0) {
+            throw CommandException.usage("usage", "--rev must be 0 or more", "see 'raftctl watch --help'");
         }
-        from = revision > 0 ? (Long) revision : from;
+        if (Stream.of(initial, from != null, since.isGiven(), revision > 0).filter(isSet -> isSet).count() > 1) {
+            throw CommandException.usage("usage", "only one of these is allowed: --initial, --since, --from, --rev", "see 'raftctl watch --help'");
+        }
         if (end != null && (prefix || initial)) {
             throw CommandException.usage("usage", (prefix ? "--prefix" : "--initial") + " and END cannot be combined",
                     "remove one of them");
         }
-        if (name != null) {
+        if (isPrefixTheOptionsValue) {
+            CommandSeparator.check(spec, command, 0, 0);
+        } else if (name != null) {
             CommandSeparator.check(spec, Stream.concat(Stream.of(name), command.stream()).toList(), 1, prefix ? 0 : 1);
         }
         if (key().isEmpty() && !prefix) {
@@ -117,15 +130,12 @@ public final class WatchCommand implements Callable<Integer> {
         if (diff.isOn() && !command.isEmpty()) {
             throw CommandException.usage("usage", "--diff and COMMAND cannot be combined", "remove --diff");
         }
-        if (initial && from != null) {
-            throw CommandException.usage("usage", "only one of these is allowed: --initial, --from", "see 'raftctl watch --help'");
-        }
         Cluster cluster = invocation.cluster();
         try (Registration _ = invocation.session().interrupts().on(() -> {
             isInterrupted = true;
             cluster.cancel();
         })) {
-            Long after = from == null ? null : (Long) Math.max(0, from - 1);
+            Long after = start();
             do {
                 after = initial ? (Long) showCurrentKeys(cluster) : after;
             } while (!follow(cluster, after));
@@ -133,6 +143,30 @@ public final class WatchCommand implements Callable<Integer> {
         } finally {
             cluster.resume();
         }
+    }
+
+    /// The revision after which the watch starts; null for the current one.
+    private @Nullable Long start() throws CommandException, RequestException {
+        if (since.isGiven()) {
+            return since.revision(invocation);
+        }
+        if (from == null) {
+            return revision == 0 ? null : (Long) (revision - 1);
+        }
+        Moment moment = Moment.parse("--from", from.matches("0+") ? "1" : from);
+        return moment.revisionOrStart(invocation) - (moment.time() == null ? 1 : 0);
+    }
+
+    /// In `watch --prefix P -- COMMAND`, picocli has taken the command's name for KEY.
+    private void takePrefix() throws CommandException {
+        isPrefixTheOptionsValue = prefixOption.hasValue() && name != null && CommandSeparator.wordsAfter(spec) > command.size();
+        if (isPrefixTheOptionsValue && name != null) {
+            command.addFirst(name);
+            name = null;
+        }
+        String given = prefixOption.orKey(name);
+        prefix = given != null;
+        name = given != null && (name != null || prefixOption.hasValue()) ? given : name;
     }
 
     /// As for etcdctl, a second word before `--` is the end of a range, and an empty one is none.
@@ -166,7 +200,7 @@ public final class WatchCommand implements Callable<Integer> {
                 if (frame.compacted() != null) {
                     throw new CommandException(ExitCode.REFUSED, "revision_compacted",
                             "changes before revision " + frame.compacted() + " have been compacted",
-                            "use --initial to read the keys first");
+                            "use --initial to read the keys first, or 'raftctl history' to read the changes from the archive");
                 }
                 for (KeyChange change : frame.changes()) {
                     report(change, change.revision());

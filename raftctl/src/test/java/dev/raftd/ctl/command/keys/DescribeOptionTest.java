@@ -3,10 +3,10 @@ package dev.raftd.ctl.command.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ChangesResponse;
 import dev.raftd.api.GetResponse;
-import dev.raftd.api.HistoryResponse;
-import dev.raftd.api.KeyChange;
 import dev.raftd.api.KeyValue;
+import dev.raftd.api.PastChange;
 import dev.raftd.api.RangeResponse;
 import dev.raftd.ctl.client.FakeMember;
 import dev.raftd.ctl.client.Samples;
@@ -34,7 +34,7 @@ class DescribeOptionTest {
         KeyValue kv = new KeyValue(Bytes.utf8(KEY), POD, 5, 7, 2, 0);
         member.on("GET /v1/kv/%2Fregistry%2Fa", new GetResponse(12, 7, kv)).on("GET /v1/kv/k", Samples.got(POD))
                 .on("GET /v1/kv", new RangeResponse(12, 7, List.of(kv), null))
-                .on("GET /v1/history", new HistoryResponse(7, List.of(new KeyChange(kv.key(), POD, 7, 2, null, null)), null))
+                .on("GET /v1/changes", new ChangesResponse(7, 0, List.of(new PastChange(kv, null, null, null)), null))
                 .text("POST /v3/kv/range", 200, "application/json", "{\"header\":{\"revision\":\"7\"},\"count\":\"1\",\"kvs\":[{\"key\":\""
                         + kv.key().toBase64() + "\",\"value\":\"" + POD.toBase64() + "\"}]}");
     }

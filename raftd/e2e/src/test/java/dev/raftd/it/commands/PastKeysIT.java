@@ -146,6 +146,51 @@ final class PastKeysIT {
     }
 
     @Test
+    void theChangesOfAPrefixNeedThePermissionsOfAPastRead() throws IOException {
+        JsonNode changes = Member.JSON.readTree(succeeded(root().run("history", "--prefix", "old/", "--since", "1d", "-o", "json"))).get("changes");
+        assertThat(changes).extracting(change -> change.get("key").asText() + " " + change.get("version") + " " + change.get("user").asText())
+                .containsExactly("old/plain 1 root", "old/secret 1 root", "old/plain 0 root", "old/secret 0 root");
+        Ctl alice = as("alice:wonder");
+        Run archived = alice.run("history", "--prefix", "old/", "--since", oldRevision);
+        assertThat(archived).extracting(Run::status, Run::out).containsExactly(ExitCode.INCOMPLETE, "");
+        assertThat(archived.err()).contains("only root can ask for an archive");
+        assertThat(alice.run("history", "--prefix", "other").err()).startsWith("raftctl: permission_denied: ");
+        assertThat(alice.run("get", "old/", "--prefix", "--at=before-deletion", "--since", oldRevision))
+                .extracting(Run::status, Run::out).containsExactly(ExitCode.REFUSED, "");
+    }
+
+    @Test
+    void aKeyThatExistsAgainDoesNotComeBackWithItsOldValue() throws IOException {
+        String since = put("rotated/a", "first");
+        put("rotated/b", "first");
+        put("rotated/b", "second");
+        succeeded(root().run("del", "--prefix", "rotated/"));
+        put("rotated/a", "third");
+        assertThat(root().run("get", "--prefix=rotated/", "--at=before-deletion", "--since", since))
+                .isEqualTo(new Run(0, "rotated/b second\n", "warning: \"rotated/a\" exists again, so it is left out\n"));
+        assertThat(root().run("get", "rotated/a", "--at=before-deletion").err()).startsWith("raftctl: key_exists: ");
+        assertThat(succeeded(root().run("get", "rotated/b", "--at=before-deletion"))).isEqualTo("second\n");
+        assertThat(succeeded(root().run("get", "old/plain", "--at=before-deletion"))).isEqualTo("text\n");
+        assertThat(root().run("get", "old/none", "--at=before-deletion").status()).isEqualTo(ExitCode.NOT_FOUND);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--prefix P --since T", "P --prefix --from T", "--since T --prefix=P -- printenv RAFTCTL_KEY",
+            "--from T --prefix P -- printenv RAFTCTL_KEY"})
+    void aWatchStartsAtATime(String words) throws Exception {
+        String prefix = "timed" + words.length() + "/";
+        put(prefix + "before", "1");
+        Instant time = Instant.now().plusMillis(1);
+        RealCluster.await("a later time", () -> Instant.now().isAfter(time.plusMillis(1)), member::output);
+        put(prefix + "after", "1");
+        String line = "raftctl -e " + member.clientUrl + " --user root:secret watch "
+                + words.replaceAll("\\bP\\b", prefix).replaceAll("\\bT\\b", time.toString());
+        try (BackgroundProcess watch = new BackgroundProcess(Dist.command(line.split(" ", -1)))) {
+            assertThat(watch.awaitOut(prefix + "after").out()).doesNotContain("before");
+        }
+    }
+
+    @Test
     void aPrefixIsAListWithoutTheValuesThatCannotBeDecoded() throws IOException {
         put("list/a", "k8s:enc:aescbc:v1:key1:abc");
         String revision = putSample("list/b", "Lease");
@@ -188,7 +233,7 @@ final class PastKeysIT {
     @ParameterizedTest
     @ValueSource(strings = {"get k --decode xml", "get k --for-apply", "get k --decode json --raw", "get k --at 2 --rev 2", "get k --at 0",
             "get k --at soon", "get a b --at 2", "get a b --decode json", "get k --at 2 -w json", "history --diff",
-            "history k --show-secrets",
+            "history k --show-secrets", "get k --since 2", "get --prefix k --at before-deletion", "watch k --since 2 --from 2",
             "watch k --diff -- true"})
     void refusesOptionsThatDoNotFit(String line) {
         assertThat(root().run(line.split(" ", -1))).extracting(Run::status, Run::out).containsExactly(ExitCode.USAGE, "");

@@ -114,8 +114,8 @@ final class HistoryModelIT {
         assertThat(rows(harmless.out())).as("%s", harmless).isEqualTo(rows(before));
 
         Answer overtaken = store.raftctlDuring(() -> store.compact(store.model.revision), "history", "-o", "json", "raced");
-        assertThat(overtaken.status()).as("%s", overtaken).isEqualTo(1);
-        assertThat(overtaken.err()).as("%s", overtaken).contains("revision_compacted", "are left out");
+        assertThat(overtaken.status()).as("%s", overtaken).isEqualTo(8);
+        assertThat(overtaken.err()).as("%s", overtaken).contains("are compacted, and the member has no archive");
         assertThat(overtaken.bytes().toString()).as("%s", overtaken).doesNotEndWith("]}\n");
     }
 }

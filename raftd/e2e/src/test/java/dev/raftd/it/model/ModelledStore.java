@@ -68,9 +68,9 @@ final class ModelledStore implements AutoCloseable {
     }
 
     /// Starts a member that compacts only on request.
-    ModelledStore(Path dir) throws IOException {
+    ModelledStore(Path dir, String... flags) throws IOException {
         this.dir = dir;
-        cluster = RealCluster.steady(dir, 1, "--auto-compaction-retention", "0", "--unsafe-no-fsync");
+        cluster = RealCluster.steady(dir, 1, Stream.concat(Stream.of("--auto-compaction-retention", "0", "--unsafe-no-fsync"), Stream.of(flags)).toArray(String[]::new));
         member = cluster.members().getFirst();
     }
 

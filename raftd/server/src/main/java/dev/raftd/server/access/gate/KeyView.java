@@ -2,7 +2,10 @@ package dev.raftd.server.access.gate;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
+import dev.raftd.api.PastChange;
 import dev.raftd.server.network.net.StreamedResponse;
+import dev.raftd.server.store.kv.ChangeQuery.ChangePosition;
+import dev.raftd.server.store.kv.ChangeQuery;
 import dev.raftd.server.store.kv.KeyRange;
 import dev.raftd.server.store.kv.KeyValueScan;
 import dev.raftd.server.store.kv.RangeQuery;
@@ -10,11 +13,16 @@ import dev.raftd.server.store.kv.RangeResult;
 import dev.raftd.server.store.kv.StoreRefusal;
 import dev.raftd.server.store.kv.StoreView;
 import dev.raftd.server.store.mvcc.KeyVersion;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of some ranges as of an applied index. It never changes, and must be closed or passed to [#holding].
 public final class KeyView implements AutoCloseable {
+    private static final int CHANGES_MAX = 1_000;
+    private static final long CHANGE_BYTES_MAX = 4 << 20;
+
     private final StoreView view;
     private final List<KeyRange> allowed;
     private final HeldViews views;
@@ -87,6 +95,26 @@ public final class KeyView implements AutoCloseable {
     /// See [StoreView#history].
     public List<KeyVersion> history(Bytes key) {
         return within(KeyRange.of(key)).history(key);
+    }
+
+    /// @param next where the next page starts; null on the last one
+    public record ChangePage(List<PastChange> changes, @Nullable ChangePosition next) {}
+
+    /// A page of [ChangeQuery#scan]. It can wait for the disk.
+    ///
+    /// @param times when a revision was committed
+    public ChangePage changes(ChangeQuery query, ChangePosition from, long until, LongFunction<@Nullable Long> times) {
+        List<PastChange> changes = new ArrayList<>();
+        long[] bytes = {0};
+        ChangePosition next = query.scan(within(query.keys()), from, until, version -> {
+            if (changes.size() >= CHANGES_MAX || bytes[0] >= CHANGE_BYTES_MAX) {
+                return false;
+            }
+            PastChange change = query.change(view, version, times.apply(version.modRevision()), null);
+            bytes[0] += change.sizeBytes();
+            return changes.add(change);
+        });
+        return new ChangePage(changes, next);
     }
 
     /// A body that reads this view, and closes it at its end.

@@ -1,10 +1,12 @@
 package dev.raftd.server.access.gate;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ChangeAuthors.ChangeAuthor;
 import dev.raftd.api.ChangeAuthors;
 import dev.raftd.api.ClientRoom;
 import dev.raftd.api.ClientsResponse;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.PastChange.ChangeFilter;
 import dev.raftd.api.SpaceTrend;
 import dev.raftd.api.Workload;
 import dev.raftd.server.access.accounting.Accounts;
@@ -13,6 +15,8 @@ import dev.raftd.server.base.reply.Reply;
 import dev.raftd.server.insight.space.SpaceTracker;
 import dev.raftd.server.replica.watch.WatchMemory;
 import dev.raftd.server.store.kv.AuthState;
+import dev.raftd.server.store.kv.ChangeQuery.ChangePosition;
+import dev.raftd.server.store.kv.ChangeQuery;
 import dev.raftd.server.store.kv.KeyRange;
 import dev.raftd.server.store.kv.StoreView;
 import java.util.HashSet;
@@ -71,6 +75,21 @@ public final class WorkloadGate {
                 });
             }
             reply.ok(new ChangeAuthors(authors.of(changes::contains), List.of(), null));
+        }));
+    }
+
+    /// Who made these revisions through this member, as far as they changed the keys. The store cannot tell that for a compacted revision,
+    /// so only a caller that may read all keys gets its author.
+    public void authors(Caller caller, KeyRange keys, Set<Long> revisions, Reply<ChangeAuthors> reply) {
+        boolean readsAll = readableBy(caller).test(KeyRange.ALL);
+        guard.read(caller, new Action.ReadKeys(keys), true, reply, view -> pool.execute(() -> {
+            ChangeQuery query = new ChangeQuery(keys, ChangeFilter.ALL, false);
+            List<ChangeAuthor> known = authors.of(revisions::contains);
+            try (view) {
+                known.removeIf(author -> !readsAll
+                        && query.scan(view, new ChangePosition(author.revision(), 0), author.revision(), _ -> false) == null);
+            }
+            reply.ok(new ChangeAuthors(known, List.of(), null));
         }));
     }
 

@@ -98,6 +98,11 @@ public final class ArchiveReader {
         return tree;
     }
 
+    /// The timeline that is followed, and then its ancestors.
+    List<Ancestor> lineage() {
+        return lineage;
+    }
+
     /// The timeline that is followed.
     ArchivedTimeline timeline() {
         return lineage.getFirst().timeline();

@@ -8,14 +8,15 @@ import dev.raftd.server.lifecycle.archive.ArchivedSnapshot;
 import dev.raftd.server.lifecycle.archive.ArchivedTimeline;
 import dev.raftd.server.lifecycle.archive.ChunkCursor;
 import dev.raftd.server.lifecycle.archive.CommitTime;
-import dev.raftd.server.lifecycle.recover.RecoveryException;
 import dev.raftd.server.lifecycle.recover.RecoveryException.RecoveryFault;
+import dev.raftd.server.lifecycle.recover.RecoveryException;
 import dev.raftd.server.store.kv.ApplyResult;
 import dev.raftd.server.store.kv.KvStore;
 import dev.raftd.server.store.kv.StateMachine;
 import dev.raftd.server.store.log.Identity;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /// A store that starts at a snapshot of an archive, and applies the entries after it. The store is readable until this is closed.
 public final class ArchiveReplay implements AutoCloseable {
@@ -26,6 +27,7 @@ public final class ArchiveReplay implements AutoCloseable {
     private final StateMachine machine;
     private long term;
     private CommitTime time;
+    private Consumer<Entry> observer = _ -> {};
 
     ArchiveReplay(ArchiveFiles files, ScratchSpace space, ArchivedSnapshot base) throws RecoveryException {
         this.files = files;
@@ -84,6 +86,11 @@ public final class ArchiveReplay implements AutoCloseable {
         return time;
     }
 
+    /// @param applied receives each entry after it was applied
+    void observe(Consumer<Entry> applied) {
+        observer = applied;
+    }
+
     /// Applies the entries of a chunk that are not applied yet, and stops as soon as the condition holds.
     void apply(ChunkCursor.ChunkContent content, BooleanSupplier isDone) throws RecoveryException {
         ArchivedChunk chunk = content.chunk();
@@ -91,6 +98,7 @@ public final class ArchiveReplay implements AutoCloseable {
         for (int i = Math.toIntExact(index() + 1 - chunk.firstIndex()); i < entries.size() && !isDone.getAsBoolean(); i++) {
             apply(chunk, entries.get(i).entry());
             time = entries.get(i).time().notBefore(time);
+            observer.accept(entries.get(i).entry());
         }
         if (index() == chunk.lastIndex()) {
             requireHash(chunk.name(), chunk.hash());

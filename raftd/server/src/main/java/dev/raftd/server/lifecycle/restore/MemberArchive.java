@@ -123,6 +123,16 @@ public final class MemberArchive {
         });
     }
 
+    /// Lists changes in the cluster's own past.
+    public void changes(ArchivedChanges changes, ClusterPosition now, Consumer<ArchiveProgress> progress)
+            throws RecoveryException, InterruptedException {
+        ArchiveReader archive = await(now, progress, range -> range.lastRevision() >= changes.until());
+        alone(progress, () -> {
+            changes.read(archive);
+            return changes;
+        });
+    }
+
     private ScratchSpace space(ClusterPosition now) {
         // the member may write a snapshot meanwhile
         return new ScratchSpace(member::dataDir, RESERVED_BYTES + now.bytes(), member.heap(), OFFLINE);

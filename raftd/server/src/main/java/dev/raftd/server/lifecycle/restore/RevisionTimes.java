@@ -1,7 +1,10 @@
 package dev.raftd.server.lifecycle.restore;
 
 import dev.raftd.server.lifecycle.archive.CommitListener;
+import dev.raftd.server.lifecycle.archive.CommitTime;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +61,16 @@ public final class RevisionTimes implements CommitListener {
         kept.subList(0, Math.max(0, kept.size() - ROWS_MAX / 4)).clear();
         kept.addAll(rows.subList(ROWS_MAX / 2, ROWS_MAX));
         rows = kept;
+    }
+
+    /// About when a revision was committed; null if the member does not know it.
+    public synchronized @Nullable Long timeOf(long revision) {
+        int found = Collections.binarySearch(rows, new TimedRevision(revision, 0, 0), Comparator.comparingLong(TimedRevision::revision));
+        int row = found >= 0 ? found : -found - 1;
+        // the first row also stands for all revisions before the member's start
+        return row == 0 || row == rows.size()
+                ? null
+                : new CommitTime(rows.get(row).earliestMillis, rows.get(row).latestMillis).approximateMillis();
     }
 
     /// The last revision that is known to have been committed by a past time; null if the member does not know it.

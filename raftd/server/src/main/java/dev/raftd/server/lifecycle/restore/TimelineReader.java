@@ -128,7 +128,7 @@ final class TimelineReader {
         }
     }
 
-    private static ArchivedSnapshot base(RestorableRange range, Predicate<ArchivedSnapshot> isBase) {
+    static ArchivedSnapshot base(RestorableRange range, Predicate<ArchivedSnapshot> isBase) {
         return Objects.requireNonNullElse(last(range.snapshots(), isBase), range.snapshots().getFirst());
     }
 

@@ -8,6 +8,8 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.ClearedAlarm;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.KeyValue;
+import dev.raftd.api.PastChange.MissingRevisions;
+import dev.raftd.api.PastChange;
 import dev.raftd.api.Paths;
 import dev.raftd.api.Problem;
 import dev.raftd.server.access.gate.Access;
@@ -18,6 +20,7 @@ import dev.raftd.server.base.memory.SpareStore;
 import dev.raftd.server.base.reply.Failure;
 import dev.raftd.server.base.reply.Reply;
 import dev.raftd.server.lifecycle.recover.RecoveryException;
+import dev.raftd.server.lifecycle.restore.ArchivedChanges;
 import dev.raftd.server.lifecycle.restore.ClusterPosition;
 import dev.raftd.server.lifecycle.restore.MemberArchive;
 import dev.raftd.server.lifecycle.restore.RevisionTimes;
@@ -28,6 +31,7 @@ import dev.raftd.server.protocol.http.Exchange;
 import dev.raftd.server.protocol.http.LeaderProxy;
 import dev.raftd.server.protocol.http.Query;
 import dev.raftd.server.protocol.http.Route;
+import dev.raftd.server.store.kv.ChangeQuery;
 import dev.raftd.server.store.kv.StoreView;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,7 +50,7 @@ public final class ArchiveEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveEndpoint.class);
     private static final int JOBS_MAX = 4;
     private static final int FRAME_BYTES = 128 << 10;
-    private static final int KEY_OVERHEAD_BYTES = 100;
+    private static final long FRAME_NANOS = 500_000_000L;
 
     private interface ArchiveJob {
         /// Returns the last frame before `done`.
@@ -79,7 +83,9 @@ public final class ArchiveEndpoint {
                 Route.post(Paths.BACKUP_ACCEPT, "backup_accept", Access.ROOT, false, endpoint::accept),
                 Route.post(Paths.BACKUP_TAKE_OVER, "backup_take_over", Access.ROOT, false, endpoint::takeOver),
                 Route.get(Paths.BACKUP_REVISION, "backup_revision", Access.ROOT, endpoint::revision),
-                Route.get(Paths.BACKUP_KEYS, "backup_keys", Access.ROOT, endpoint::keys));
+                Route.get(Paths.BACKUP_KEYS, "backup_keys", Access.ROOT, endpoint::keys),
+                Route.get(Paths.BACKUP_CHANGES, "backup_changes", Access.ROOT, endpoint::changes),
+                Route.get(Paths.CHANGES, "changes", Access.KEYS, new ChangesEndpoint(gate, times)::list));
     }
 
     /// Works without a quorum, when it is needed most.
@@ -161,8 +167,40 @@ public final class ArchiveEndpoint {
         Bytes prefix = Objects.requireNonNullElse(query.bytes("prefix"), Bytes.EMPTY);
         long revision = required(query, "revision", 1);
         start(exchange, false, (files, now, out) -> {
-            KeyFrames frames = new KeyFrames(out);
-            files.keys(prefix, revision, now, out::report, frames);
+            ListFrames<KeyValue> frames = new ListFrames<>(out, ArchiveFrame::ofKeys);
+            files.keys(prefix, revision, now, out::report, kv -> frames.add(kv, PastChange.sizeBytes(kv)));
+            return frames.take();
+        });
+    }
+
+    private void changes(ClientRequest request, Exchange exchange) throws BadRequestException {
+        Query query = request.query("key", "prefix", "since", "until", "only", "previous");
+        ChangeQuery selection = ChangesEndpoint.selection(query);
+        long since = query.number("since", 0, 0);
+        long until = query.number("until", Long.MAX_VALUE, 1);
+        start(exchange, false, (files, now, out) -> {
+            ListFrames<PastChange> frames = new ListFrames<>(out, ArchiveFrame::ofChanges);
+            ArchivedChanges.ChangeSink sink = new ArchivedChanges.ChangeSink() {
+                @Override
+                public void add(PastChange change) {
+                    frames.add(change, change.sizeBytes());
+                }
+
+                @Override
+                public void lack(MissingRevisions missing) {
+                    frames.flush();
+                    out.send(ArchiveFrame.of(missing));
+                }
+            };
+            try {
+                files.changes(new ArchivedChanges(selection, since, Math.min(until, now.revision()), sink), now, progress -> {
+                    out.report(progress);
+                    frames.flushIfOld();
+                });
+            } catch (RecoveryException e) {
+                frames.flush();
+                throw e;
+            }
             return frames.take();
         });
     }
@@ -250,29 +288,45 @@ public final class ArchiveEndpoint {
                 split < 0 ? code.next() : message.substring(split + 2)));
     }
 
-    /// Collects keys, and sends a frame whenever one is full.
-    private final class KeyFrames implements Consumer<KeyValue> {
+    /// Collects the items of a list, and sends a frame whenever one is full.
+    private final class ListFrames<T> {
         private final ArchiveStream out;
-        private final List<KeyValue> kvs = new ArrayList<>();
+        private final Function<List<T>, ArchiveFrame> toFrame;
+        private final List<T> items = new ArrayList<>();
         private long bytes;
+        private long takenNanos = System.nanoTime();
 
-        KeyFrames(ArchiveStream out) {
+        ListFrames(ArchiveStream out, Function<List<T>, ArchiveFrame> toFrame) {
             this.out = out;
+            this.toFrame = toFrame;
         }
 
-        @Override
-        public void accept(KeyValue kv) {
-            kvs.add(kv);
-            bytes += KEY_OVERHEAD_BYTES + kv.key().size() + kv.value().size();
+        void add(T item, long sizeBytes) {
+            items.add(item);
+            bytes += sizeBytes;
             if (bytes >= FRAME_BYTES) {
+                flush();
+            }
+        }
+
+        /// A few items must not wait for the end of a long replay.
+        void flushIfOld() {
+            if (System.nanoTime() - takenNanos >= FRAME_NANOS) {
+                flush();
+            }
+        }
+
+        void flush() {
+            if (!items.isEmpty()) {
                 out.send(take(), gate.budgets().spareStore()::checkReplay);
             }
         }
 
         ArchiveFrame take() {
-            ArchiveFrame frame = ArchiveFrame.ofKeys(kvs);
-            kvs.clear();
+            ArchiveFrame frame = toFrame.apply(items);
+            items.clear();
             bytes = 0;
+            takenNanos = System.nanoTime();
             return frame;
         }
     }

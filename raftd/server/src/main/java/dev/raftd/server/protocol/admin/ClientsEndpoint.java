@@ -1,12 +1,10 @@
 package dev.raftd.server.protocol.admin;
 
 import com.fasterxml.jackson.databind.ObjectWriter;
-import dev.raftd.api.Bytes;
-import dev.raftd.api.ChangeAuthors;
 import dev.raftd.api.ChangeAuthors.ChangeAuthor;
+import dev.raftd.api.ChangeAuthors;
 import dev.raftd.api.ClientsMerge;
 import dev.raftd.api.ClientsResponse;
-import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Member;
 import dev.raftd.api.Paths;
 import dev.raftd.server.access.accounting.Accounts;
@@ -19,12 +17,15 @@ import dev.raftd.server.protocol.http.ClientRequest;
 import dev.raftd.server.protocol.http.Exchange;
 import dev.raftd.server.protocol.http.JsonBodies;
 import dev.raftd.server.protocol.http.Query;
+import dev.raftd.server.store.kv.KeyRange;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Serves who loads the cluster and who changed a key: this member's records, merged with those of the others.
@@ -32,6 +33,9 @@ final class ClientsEndpoint {
     private static final String WINDOW = "window";
     private static final String KEY = "key";
     private static final String BEFORE = "before";
+    private static final String REVISIONS = "revisions";
+    /// Members not to ask, so that a silent one delays only the first of many requests.
+    private static final String EXCEPT = "except";
     private static final Map<String, Accounts.Window> WINDOWS = Map.of("minute", Accounts.Window.MINUTE, "hour", Accounts.Window.HOUR);
     /// Keeps the response of a member small enough to forward.
     private static final int AUTHORS_MAX = 1_000;
@@ -60,14 +64,32 @@ final class ClientsEndpoint {
     }
 
     void authors(ClientRequest request, Exchange exchange) throws BadRequestException {
-        Query query = request.query(KEY, BEFORE, Paths.LOCAL);
-        Bytes key = query.bytes(KEY);
-        if (key == null || key.isEmpty()) {
-            throw new BadRequestException(ErrorCode.KEY_EMPTY, "parameter key is missing");
+        Query query = request.query(KEY, "prefix", BEFORE, REVISIONS, EXCEPT, Paths.LOCAL);
+        KeyRange keys = ChangesEndpoint.keys(query);
+        Set<Long> revisions = numbers(query, REVISIONS);
+        if (revisions.isEmpty() && !keys.isSingle()) {
+            throw BadRequestException.invalid("parameter prefix needs parameter revisions");
         }
         long before = query.number(BEFORE, Long.MAX_VALUE, 1);
-        gate.workload().authors(exchange.caller(), key, before,
-                merged(exchange, query, request.target(), peerAuthors, ClientsEndpoint::newest, authorsWriter));
+        Reply<ChangeAuthors> reply = merged(exchange, query, request.target(), peerAuthors, ClientsEndpoint::newest, authorsWriter);
+        if (revisions.isEmpty()) {
+            gate.workload().authors(exchange.caller(), keys.from(), before, reply);
+        } else {
+            gate.workload().authors(exchange.caller(), keys, revisions, reply);
+        }
+    }
+
+    private static Set<Long> numbers(Query query, String name) throws BadRequestException {
+        String text = query.text(name);
+        try {
+            Set<Long> numbers = text == null ? Set.of() : Stream.of(text.split(",", -1)).map(Long::parseUnsignedLong).collect(Collectors.toSet());
+            if (numbers.size() < AUTHORS_MAX) {
+                return numbers;
+            }
+        } catch (NumberFormatException e) {
+            // reported below
+        }
+        throw query.invalidValue(name, "fewer than " + AUTHORS_MAX + " numbers with commas between them");
     }
 
     private static ChangeAuthors newest(List<ChangeAuthors> parts, List<Long> missing) {
@@ -84,7 +106,8 @@ final class ClientsEndpoint {
         if (query.flag(Paths.LOCAL) || exchange.caller().isForwarded()) {
             return exchange.reply((T own) -> send(exchange, writer, () -> merge.apply(List.of(own), List.of())));
         }
-        return exchange.reply((T own) -> peers.ask(exchange.caller(), target,
+        Set<Long> except = numbers(query, EXCEPT);
+        return exchange.reply((T own) -> peers.ask(exchange.caller(), target, except,
                 exchange.reply((List<PeerAnswer<Member, T>> answers) -> send(exchange, writer,
                         () -> merge.apply(Stream.concat(Stream.of(own), PeerSurvey.documents(answers).stream()).toList(),
                                 PeerSurvey.missing(answers))))));

@@ -9,12 +9,13 @@ import dev.raftd.server.access.gate.Gate;
 import dev.raftd.server.base.reply.Reply;
 import dev.raftd.server.base.reply.Uncaught;
 import dev.raftd.server.network.net.HttpConfig;
-import dev.raftd.server.network.transport.FanOut;
 import dev.raftd.server.network.transport.FanOut.PeerAnswer;
+import dev.raftd.server.network.transport.FanOut;
 import dev.raftd.server.network.transport.ForwardingClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -42,9 +43,14 @@ final class PeerSurvey<T> {
     ///
     /// @param target a path with its query; the route must also be served to peers
     void ask(Caller caller, String target, Reply<List<PeerAnswer<Member, T>>> reply) {
+        ask(caller, target, Set.of(), reply);
+    }
+
+    /// @param except the ids of members not to ask
+    void ask(Caller caller, String target, Set<Long> except, Reply<List<PeerAnswer<Member, T>>> reply) {
         gate.members().list(caller, reply.after((MembersResponse all) -> {
-            List<CompletableFuture<PeerAnswer<Member, T>>> pending = all.members().stream().filter(member -> member.id() != self)
-                    .map(member -> ask(caller, member, target)).toList();
+            List<CompletableFuture<PeerAnswer<Member, T>>> pending = all.members().stream()
+                    .filter(member -> member.id() != self && !except.contains(member.id())).map(member -> ask(caller, member, target)).toList();
             Uncaught.watch(FanOut.gather(pending).thenAccept(reply::ok));
         }));
     }

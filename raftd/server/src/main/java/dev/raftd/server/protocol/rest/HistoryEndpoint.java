@@ -20,8 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Lists the changes of a key in pages, from the newest page to the oldest or the other way round. The cost of a page does not depend on
-/// the length of the history.
+/// Lists the changes of a key in pages, from the newest page to the oldest. The cost of a page does not depend on the length of the history.
 ///
 /// A token names the change with which its page begins. A compaction drops the oldest changes first, so there is no gap between two pages
 /// as long as that change exists.
@@ -30,12 +29,12 @@ final class HistoryEndpoint {
     private final Gate gate;
     private final long bytesMax;
 
-    /// The revisions that remain to be listed. Its text is `up.START.REVISION` or `down.START.REVISION`.
+    /// The revisions that remain to be listed. Its text is `START.REVISION`.
     ///
     /// @param start    the revision of the next change; 0 on the first page
     /// @param revision the store's revision on the first page; later changes are not listed
-    private record Cursor(boolean isAscending, long start, long revision) {
-        private static final Pattern TEXT = Pattern.compile("(up|down)\\.([1-9]\\d{0,18})\\.([1-9]\\d{0,18})");
+    private record Cursor(long start, long revision) {
+        private static final Pattern TEXT = Pattern.compile("([1-9]\\d{0,18})\\.([1-9]\\d{0,18})");
 
         /// Returns null for the first page.
         static @Nullable Cursor parse(Query query) throws BadRequestException {
@@ -46,17 +45,17 @@ final class HistoryEndpoint {
             Matcher parts = TEXT.matcher(text);
             if (parts.matches()) {
                 // 19 digits fit into an unsigned long, and a value that is too large turns negative
-                long start = Long.parseUnsignedLong(parts.group(2));
-                long revision = Long.parseUnsignedLong(parts.group(3));
+                long start = Long.parseUnsignedLong(parts.group(1));
+                long revision = Long.parseUnsignedLong(parts.group(2));
                 if (start > 0 && start <= revision) {
-                    return new Cursor(parts.group(1).equals("up"), start, revision);
+                    return new Cursor(start, revision);
                 }
             }
             throw query.invalidValue("page", "the value of \"next\" from the previous page");
         }
 
         String textAt(long nextStart) {
-            return (isAscending ? "up." : "down.") + nextStart + "." + revision;
+            return nextStart + "." + revision;
         }
     }
 
@@ -66,13 +65,12 @@ final class HistoryEndpoint {
     }
 
     void list(ClientRequest request, Exchange exchange) throws BadRequestException {
-        Query query = request.query("key", "limit", "page", "oldest", "serializable");
+        Query query = request.query("key", "limit", "page", "serializable");
         Bytes key = query.bytes("key");
         if (key == null || key.isEmpty()) {
             throw new BadRequestException(ErrorCode.KEY_EMPTY, "parameter key is missing");
         }
         int limit = query.limit("limit", HistoryResponse.CHANGES_MAX, HistoryResponse.CHANGES_MAX);
-        boolean startsWithOldest = query.flag("oldest");
         Cursor given = Cursor.parse(query);
         gate.keys().read(exchange.caller(), KeyRange.of(key), query.flag("serializable"), exchange.reply((KeyView store) -> {
             List<KeyVersion> history = store.history(key);
@@ -82,7 +80,7 @@ final class HistoryEndpoint {
                 exchange.failed(failure);
                 return;
             }
-            Cursor cursor = given == null ? new Cursor(startsWithOldest, 0, store.revision()) : given;
+            Cursor cursor = given == null ? new Cursor(0, store.revision()) : given;
             exchange.respond(JsonBodies.MEDIA_TYPE, store.holding(out -> {
                 out.pace();
                 writer.writeValue(out, page(history, cursor, limit));
@@ -96,7 +94,7 @@ final class HistoryEndpoint {
             return Failure.notApplied(ErrorCode.REVISION_IN_FUTURE,
                     "the first page was read at revision " + cursor.revision + ", but this member's store is at " + storeRevision);
         }
-        if (countUpTo(history, cursor.start) == 0) {
+        if (KeyVersion.countUpTo(history, cursor.start) == 0) {
             return Failure.notApplied(ErrorCode.REVISION_COMPACTED,
                     "the change at revision " + cursor.start + " was compacted after the previous page was read");
         }
@@ -104,13 +102,11 @@ final class HistoryEndpoint {
     }
 
     private HistoryResponse page(List<KeyVersion> history, Cursor cursor, int limit) {
-        List<KeyVersion> rest = cursor.isAscending
-                ? history.subList(countUpTo(history, cursor.start - 1), countUpTo(history, cursor.revision))
-                : history.subList(0, countUpTo(history, cursor.start == 0 ? cursor.revision : cursor.start)).reversed();
+        List<KeyVersion> rest = history.subList(0, KeyVersion.countUpTo(history, cursor.start == 0 ? cursor.revision : cursor.start)).reversed();
         int count = fittingCount(rest, limit);
         List<KeyChange> changes = rest.subList(0, count).stream().map(version -> TxnEndpoint.change(version, null)).toList();
         String next = count < rest.size() ? cursor.textAt(rest.get(count).modRevision()) : null;
-        return new HistoryResponse(cursor.revision, cursor.isAscending ? changes : changes.reversed(), next);
+        return new HistoryResponse(cursor.revision, changes.reversed(), next);
     }
 
     /// At least one. A transaction can put a key and delete it again, and a token cannot point between these two changes.
@@ -127,20 +123,5 @@ final class HistoryEndpoint {
             count++;
         }
         return count;
-    }
-
-    /// The number of changes at or before a revision.
-    private static int countUpTo(List<KeyVersion> history, long revision) {
-        int from = 0;
-        int to = history.size();
-        while (from < to) {
-            int middle = (from + to) >>> 1;
-            if (history.get(middle).modRevision() <= revision) {
-                from = middle + 1;
-            } else {
-                to = middle;
-            }
-        }
-        return from;
     }
 }

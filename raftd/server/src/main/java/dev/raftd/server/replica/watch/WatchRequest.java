@@ -27,10 +27,6 @@ public record WatchRequest(KeyRange keys, long fromRevision, boolean previous, b
         if (!(version.isTombstone() ? deletes : puts)) {
             return null;
         }
-        long before = version.modRevision() - 1;
-        // if a key was deleted and put again in one revision, the event of the deletion contains the previous version
-        boolean created = !version.isTombstone() && version.createRevision() == version.modRevision();
-        boolean readable = previous && !created && before >= view.compactedRevision() && before > 0;
-        return new WatchEvent(version, readable ? view.version(version.key(), before) : null);
+        return new WatchEvent(version, previous ? view.previous(version) : null);
     }
 }

@@ -260,6 +260,30 @@ public final class StoreView implements AutoCloseable {
         view.events(fromRevision, visitor);
     }
 
+    /// Visits the versions from a revision on, in the order in which they were written. For a single key, they can begin with the version
+    /// that it had at the last compaction. For a range, they begin after that compaction, and include the versions of all other keys.
+    ///
+    /// @param skipped the number of versions to leave out at the start
+    void changes(KeyRange keys, long fromRevision, int skipped, Visitor<KeyVersion> visitor) {
+        if (!keys.isSingle()) {
+            view.events(Math.max(fromRevision, compactedRevision() + 1), skipped, visitor);
+            return;
+        }
+        List<KeyVersion> history = history(keys.from());
+        long position = (long) KeyVersion.countUpTo(history, fromRevision - 1) + skipped;
+        while (position < history.size() && visitor.visit(history.get((int) position))) {
+            position++;
+        }
+    }
+
+    /// The key before the revision of a version; null if it did not exist, or is compacted. If a key was deleted and put again in one
+    /// revision, only the tombstone has a previous version.
+    public @Nullable KeyVersion previous(KeyVersion version) {
+        long before = version.modRevision() - 1;
+        boolean created = !version.isTombstone() && version.createRevision() == version.modRevision();
+        return !created && before >= compactedRevision() && before > 0 ? version(version.key(), before) : null;
+    }
+
     /// See [View#eventCount].
     public int eventCount(long fromRevision) {
         return view.eventCount(fromRevision);

@@ -118,8 +118,8 @@ final class EventLog {
         return end - search(fromRevision);
     }
 
-    void visit(long fromRevision, Visitor<byte[]> visitor) {
-        int position = search(fromRevision);
+    void visit(long fromRevision, int skipped, Visitor<byte[]> visitor) {
+        int position = (int) Math.min(end, (long) search(fromRevision) + skipped);
         while (position < end && visitor.visit(get(position))) {
             position++;
         }

@@ -6,6 +6,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
 
 /// A key with its value as of one revision, or the tombstone that a delete leaves. Immutable, except that a value on disk can move.
 ///
@@ -117,6 +118,21 @@ public final class KeyVersion {
         INTS.set(array, SUB, metadata.sub());
         INTS.set(array, KEY_SIZE, keySize);
         return array;
+    }
+
+    /// The number of versions at or before a revision, in a list that is ordered by revision.
+    public static int countUpTo(List<KeyVersion> history, long revision) {
+        int from = 0;
+        int to = history.size();
+        while (from < to) {
+            int middle = (from + to) >>> 1;
+            if (history.get(middle).modRevision() <= revision) {
+                from = middle + 1;
+            } else {
+                to = middle;
+            }
+        }
+        return from;
     }
 
     public boolean isTombstone() {

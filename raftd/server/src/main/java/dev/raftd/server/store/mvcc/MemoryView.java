@@ -106,9 +106,9 @@ final class MemoryView implements View {
     }
 
     @Override
-    public void events(long fromRevision, Visitor<KeyVersion> visitor) {
+    public void events(long fromRevision, int skipped, Visitor<KeyVersion> visitor) {
         requireReadable(fromRevision);
-        state.events().visit(fromRevision, version -> visitor.visit(new KeyVersion(version, files)));
+        state.events().visit(fromRevision, skipped, version -> visitor.visit(new KeyVersion(version, files)));
     }
 
     @Override

@@ -42,7 +42,12 @@ public interface View extends AutoCloseable {
     KeySizes sizes();
 
     /// Visits puts and tombstones of all keys in the order of their revisions, including `fromRevision`, which must not be compacted.
-    void events(long fromRevision, Visitor<KeyVersion> visitor);
+    default void events(long fromRevision, Visitor<KeyVersion> visitor) {
+        events(fromRevision, 0, visitor);
+    }
+
+    /// @param skipped the number of versions to leave out at the start, which costs nothing
+    void events(long fromRevision, int skipped, Visitor<KeyVersion> visitor);
 
     /// The number of versions that [#events] visits.
     int eventCount(long fromRevision);

@@ -6,9 +6,10 @@ import dev.raftd.api.ApiJson;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ChangeAuthors;
 import dev.raftd.api.ClientId;
-import dev.raftd.api.ClientsResponse;
 import dev.raftd.api.ClientsResponse.ClientLoad;
+import dev.raftd.api.ClientsResponse;
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -123,6 +124,25 @@ final class ClientsRouteTest extends UsersServerTest {
         ChangeAuthors authors = ApiJson.strict().readValue(as(alice, "GET /v1/authors?key=app/a").body(), ChangeAuthors.class);
         assertThat(authors.changes()).extracting(ChangeAuthors.ChangeAuthor::client).containsExactly(ALICE, new ClientId("root", ""));
         assertThat(as(guest, "GET /v1/authors?key=app/a").status()).isEqualTo(403);
+    }
+
+    @Test
+    void aUserLearnsOnlyTheAuthorsOfRevisionsThatChangedItsKeys() throws IOException {
+        put(alice, "app/a");
+        put(root, "secret");
+        put(root, "app/b");
+        String query = "GET /v1/authors?prefix=app/&revisions=2,3,4";
+        assertThat(revisions(as(alice, query))).containsExactly(2L, 4L);
+        send(root, "", "POST /v1/compact", "{\"revision\":3}");
+        assertThat(revisions(as(alice, query))).containsExactly(4L);
+        assertThat(revisions(as(root, query))).containsExactly(2L, 3L, 4L);
+        assertThat(as(guest, query).status()).isEqualTo(403);
+        assertThat(as(root, query + ",x").body()).contains("numbers with commas");
+    }
+
+    private static List<Long> revisions(RawClient.Response response) throws IOException {
+        return ApiJson.strict().readValue(response.body(), ChangeAuthors.class).changes().stream().map(ChangeAuthors.ChangeAuthor::revision)
+                .toList();
     }
 
     @Test

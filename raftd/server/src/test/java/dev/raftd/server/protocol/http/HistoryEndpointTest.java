@@ -54,32 +54,22 @@ final class HistoryEndpointTest extends ServerTest {
     }
 
     @Test
-    void pagesFromTheOldestChangesEndAtTheRevisionOfTheFirst() throws IOException {
-        HistoryResponse first = page("&limit=2&oldest");
-        put();
-        assertThat(pagesFrom(first)).hasToString("[[2, 3], [4, 5], [6]]");
-    }
-
-    @Test
     void aCompactionFailsTheNextPageOnlyIfItDropsItsFirstChange() throws IOException {
-        HistoryResponse first = page("&limit=2&oldest");
         HistoryResponse newest = page("&limit=2");
         compact(4);
-        assertThat(pagesFrom(first)).hasToString("[[2, 3], [4, 5], [6]]");
         assertThat(pagesFrom(newest)).hasToString("[[5, 6], [4]]");
         compact(5);
-        assertThat(ask("GET /v1/history?key=a&page=" + first.next()).body()).contains("revision_compacted");
         assertThat(ask("GET /v1/history?key=a&page=" + newest.next()).body()).contains("revision_compacted");
         assertThat(requests.openViews()).isZero();
     }
 
     @Test
     void aStoreThatIsBehindTheFirstPageRefusesTheNext() throws IOException {
-        assertThat(ask("GET /v1/history?key=a&serializable&page=up.4.7").body()).contains("revision_in_future");
+        assertThat(ask("GET /v1/history?key=a&serializable&page=4.7").body()).contains("revision_in_future");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "4", "up.0.6", "up.7.6", "left.4.6", "down.4.9999999999999999999"})
+    @ValueSource(strings = {"", "4", "0.6", "7.6", "left.4.6", "4.9999999999999999999"})
     void aMalformedTokenIsRejected(String token) throws IOException {
         assertThat(ask("GET /v1/history?key=a&page=" + token).body()).contains("invalid_argument", "from the previous page");
     }
