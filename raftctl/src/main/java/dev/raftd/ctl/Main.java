@@ -23,7 +23,7 @@ import java.util.Map;
 
 /// Entry point of raftctl.
 public final class Main {
-    private static final int BUFFER_BYTES = 8192;
+    private static final int BUFFER_BYTES = 64 << 10;
     private static final int USAGE = 2;
     private static final int IO_ERROR = 74;
 

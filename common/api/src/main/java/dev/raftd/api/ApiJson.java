@@ -1,11 +1,11 @@
 package dev.raftd.api;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -17,6 +17,7 @@ import com.fasterxml.jackson.databind.deser.std.StdScalarDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.StdScalarSerializer;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /// JSON mappers of the API. [Bytes] are written as text if they are valid UTF-8, otherwise as base64.
 public final class ApiJson {
@@ -122,6 +123,10 @@ public final class ApiJson {
 
         /// Rejects lone surrogates, which have no UTF-8 encoding; Java would silently replace them with `?`.
         private static Bytes text(JsonParser in, DeserializationContext context) throws IOException {
+            byte[] ascii = ascii(in.getTextCharacters(), in.getTextOffset(), in.getTextLength());
+            if (ascii != null) {
+                return Bytes.of(ascii);
+            }
             String text = in.getText();
             Bytes bytes = Bytes.utf8(text);
             if (!text.equals(bytes.asUtf8())) {
@@ -129,6 +134,18 @@ public final class ApiJson {
                         "the string contains a lone surrogate, which has no UTF-8 encoding; send such bytes as {\"base64\": \"...\"}");
             }
             return bytes;
+        }
+
+        /// Null unless all characters are ASCII, which needs neither a string nor an encoder.
+        private static byte @Nullable [] ascii(char[] text, int offset, int length) {
+            byte[] bytes = new byte[length];
+            int bits = 0;
+            for (int i = 0; i < length; i++) {
+                char c = text[offset + i];
+                bits |= c;
+                bytes[i] = (byte) c;
+            }
+            return bits < 0x80 ? bytes : null;
         }
     }
 }

@@ -52,6 +52,11 @@ public final class Bytes implements Comparable<Bytes> {
 
     /// The decoded text, or null if the bytes are not valid UTF-8.
     public @Nullable String asUtf8() {
+        // several times faster than a decoder, but replaces invalid bytes
+        String text = new String(array, StandardCharsets.UTF_8);
+        if (text.indexOf('\ufffd') < 0) {
+            return text;
+        }
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(array)).toString();
         } catch (CharacterCodingException e) {

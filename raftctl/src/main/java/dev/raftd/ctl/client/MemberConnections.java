@@ -217,9 +217,22 @@ public final class MemberConnections implements AutoCloseable {
             call.timeout().timeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
         }
         register(call, tracker);
-        try (readTimeout; Response response = call.execute()) {
-            boolean isAnswer = response.isSuccessful() || request.answer() == HealthBody.class;
-            return isAnswer ? answer(response, request.answer()) : refusal(endpoint, response, request.safety());
+        boolean staysOpen = false;
+        try (readTimeout) {
+            Response response = call.execute();
+            try {
+                if (request.answer() == JsonAnswer.class && response.isSuccessful() && isJson(response)) {
+                    Attempt<T> opened = new Attempt.Answered<>(request.answer().cast(openAnswer(call, response)));
+                    staysOpen = true;
+                    return opened;
+                }
+                boolean isAnswer = response.isSuccessful() || request.answer() == HealthBody.class;
+                return isAnswer ? answer(response, request.answer()) : refusal(endpoint, response, request.safety());
+            } finally {
+                if (!staysOpen) {
+                    response.close();
+                }
+            }
         } catch (Authorization.UnprovenException e) {
             return new Attempt.NotSent<>(MemberVerifier.NOT_ASKED, Attempt.Fault.UNPROVEN);
         } catch (IOException failure) {
@@ -242,8 +255,31 @@ public final class MemberConnections implements AutoCloseable {
                     ? new Attempt.Lost<>(reason, fault)
                     : new Attempt.NotSent<>(fault == Attempt.Fault.NO_ANSWER ? reason + " in the TLS handshake" : reason, fault);
         } finally {
-            calls.remove(call);
+            if (!staysOpen) {
+                calls.remove(call);
+            }
         }
+    }
+
+    private static boolean isJson(Response response) {
+        return String.valueOf(response.header("Content-Type")).startsWith("application/json");
+    }
+
+    private JsonAnswer openAnswer(Call call, Response response) throws IOException {
+        BufferedSource source = response.body().source();
+        if (!source.request(JsonAnswer.BUFFERED_BYTES)) {
+            // holds nothing, because a hedged request drops all answers but the first
+            byte[] body = source.readByteArray();
+            response.close();
+            calls.remove(call);
+            return new JsonAnswer(mapper, mapper.createParser(body), () -> false, () -> {});
+        }
+        call.timeout().cancel();
+        source.timeout().timeout(streamIdleTimeout.toNanos(), TimeUnit.NANOSECONDS);
+        return new JsonAnswer(mapper, mapper.createParser(source.inputStream()), call::isCanceled, () -> {
+            response.close();
+            calls.remove(call);
+        });
     }
 
     /// Null if the request failed for another reason, or if it is a write that may have arrived.
@@ -283,6 +319,9 @@ public final class MemberConnections implements AutoCloseable {
 
     private <T> Attempt<T> answer(Response response, Class<T> type) throws IOException {
         byte[] body = readBody(response);
+        if (type == JsonAnswer.class) {
+            return new Attempt.Lost<>(unexpectedFormat(response));
+        }
         if (type == Void.class) {
             return new Attempt.Answered<>(voidAnswer());
         }

@@ -1,11 +1,28 @@
 package dev.raftd.ctl.client;
 
 import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Checks records that were read from JSON: every component that is not marked as nullable must be present.
 final class RequiredFields {
+    /// The components of a record that can be null. Inspecting a class takes far longer than checking a record.
+    private static final ClassValue<List<Checked>> CHECKED = new ClassValue<>() {
+        @Override
+        protected List<Checked> computeValue(Class<?> type) {
+            List<Checked> checked = new ArrayList<>();
+            for (RecordComponent component : type.getRecordComponents()) {
+                if (!component.getType().isPrimitive()) {
+                    checked.add(new Checked(component, !component.getAnnotatedType().isAnnotationPresent(Nullable.class)));
+                }
+            }
+            return checked;
+        }
+    };
+
+    private record Checked(RecordComponent component, boolean isRequired) {}
+
     private RequiredFields() {}
 
     /// The path of the first missing component, or null.
@@ -16,14 +33,14 @@ final class RequiredFields {
         if (!(value instanceof Record)) {
             return null;
         }
-        for (RecordComponent component : value.getClass().getRecordComponents()) {
-            Object part = componentValue(value, component);
-            if (part == null && !component.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
-                return component.getName();
+        for (Checked checked : CHECKED.get(value.getClass())) {
+            Object part = componentValue(value, checked.component);
+            if (part == null && checked.isRequired) {
+                return checked.component.getName();
             }
             String inner = part == null ? null : firstMissing(part);
             if (inner != null) {
-                return component.getName() + "." + inner;
+                return checked.component.getName() + "." + inner;
             }
         }
         return null;

@@ -10,19 +10,28 @@ import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.service.ArchiveClient;
 import dev.raftd.ctl.client.service.KeyClient;
+import dev.raftd.ctl.client.service.KeyClient.PageVisitor;
 import dev.raftd.ctl.client.service.KeyCursor;
 import dev.raftd.ctl.client.service.KeySelection;
+import dev.raftd.ctl.output.PagedJson;
 import dev.raftd.ctl.output.Printable;
+import dev.raftd.ctl.output.StandardOutput;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
 import dev.raftd.ctl.session.ProgressLine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 
-/// Reads a key or a prefix for `get`, once. An answer from the archive has the index 0.
+/// Reads a key, a prefix or a range for `get`, `ls` and `export`, once: from the store, and from the archive if the revision is compacted.
+/// An answer from the archive has the index 0.
 public final class KeyReader {
+    private static final int ARCHIVE_PAGE_BYTES = 1 << 20;
+    /// The `next` of a page from the archive that is not the last. The archive has no tokens.
+    private static final String MORE = "";
+
     private final Invocation invocation;
     private final Cluster cluster;
     private final KeyClient store;
@@ -30,7 +39,7 @@ public final class KeyReader {
     private final boolean usesArchive;
     private long visited;
 
-    /// @param usesArchive whether to read a compacted revision from the archive
+    /// @param usesArchive whether to read a compacted revision from the archive, which cannot read a range
     public KeyReader(Invocation invocation, KeySelection keys, boolean usesArchive) throws CommandException {
         this.invocation = invocation;
         this.keys = keys;
@@ -47,7 +56,7 @@ public final class KeyReader {
         } catch (RequestException e) {
             List<KeyValue> first = new ArrayList<>();
             if (!usesArchive || !e.is(ErrorCode.KEY_NOT_FOUND)) {
-                readArchive(e, 1, first::add);
+                readArchive(e, 1, page -> first.addAll(page.kvs()));
             }
             if (first.isEmpty() || !first.getFirst().key().equals(key)) {
                 throw new CommandException(ExitCode.NOT_FOUND, ErrorCode.KEY_NOT_FOUND.toString(),
@@ -67,49 +76,80 @@ public final class KeyReader {
         }
     }
 
-    public RangeResponse range(long limit) throws RequestException {
-        try {
-            return store.range(keys, limit);
-        } catch (RequestException e) {
-            List<KeyValue> kvs = new ArrayList<>();
-            readArchive(e, limit, kvs::add);
-            return new RangeResponse(0, keys.revision(), kvs, null);
+    public void forEach(long limit, Consumer<KeyValue> visitor) throws RequestException {
+        pages(limit, page -> page.kvs().forEach(visitor));
+    }
+
+    /// Prints one [RangeResponse] with up to `limit` keys.
+    public void printJson(long limit) throws RequestException {
+        try (PagedJson json = new PagedJson(invocation.out(), "kvs")) {
+            json.end(withoutKeys(pages(limit, page -> json.add(withoutKeys(page), page.kvs()))));
         }
     }
 
-    public void forEach(long limit, Consumer<KeyValue> visitor) throws RequestException {
-        try {
-            store.pages(keys, limit, page -> {
-                page.kvs().forEach(visitor);
-                visited += page.kvs().size();
-            });
+    private static RangeResponse withoutKeys(RangeResponse page) {
+        return new RangeResponse(page.index(), page.revision(), List.of(), page.next());
+    }
+
+    /// Visits at least one page, and up to `limit` keys, all as of one revision. Stops early if the output is closed.
+    ///
+    /// @return the last page
+    public RangeResponse pages(long limit, PageVisitor visitor) throws RequestException {
+        // on a terminal, the keys themselves show the progress
+        boolean showsCount = !invocation.session().isTerminal() && !StandardOutput.isTerminal();
+        try (ProgressLine progress = new ProgressLine(invocation)) {
+            return store.pages(keys, limit, page -> {
+                visit(page, visitor);
+                if (showsCount) {
+                    progress.update(this::progressText);
+                }
+            }, invocation.out()::isBroken);
         } catch (RequestException e) {
-            readArchive(e, limit, visitor);
+            return readArchive(e, limit, visitor);
         }
+    }
+
+    private void visit(RangeResponse page, PageVisitor visitor) throws RequestException {
+        visitor.visit(page);
+        visited += page.kvs().size();
+    }
+
+    private String progressText() {
+        return String.format(Locale.ROOT, "read %,d keys", visited);
     }
 
     /// Continues after the keys that were visited, because a compaction can come between two pages. Rethrows any other failure.
-    private void readArchive(RequestException failure, long limit, Consumer<KeyValue> visitor) throws RequestException {
+    ///
+    /// @return the last page
+    private RangeResponse readArchive(RequestException failure, long limit, PageVisitor visitor) throws RequestException {
         if (!usesArchive || !failure.is(ErrorCode.REVISION_COMPACTED)) {
             throw failure;
         }
         try (ProgressLine progress = new ProgressLine(invocation);
                 KeyCursor cursor = new ArchiveClient(cluster, progress::update).keys(keys.prefix(), keys.revision())) {
-            for (long position = 0; position < limit; position++) {
-                KeyValue kv = cursor.next();
-                if (kv == null) {
-                    return;
-                }
-                if (position == visited) {
-                    progress.clear();
-                    visited++;
-                    visitor.accept(keys.keysOnly()
-                            ? new KeyValue(kv.key(), Bytes.EMPTY, kv.createRevision(), kv.modRevision(), kv.version(), kv.lease())
-                            : kv);
-                }
+            KeyValue next = cursor.next();
+            for (long skipped = 0; skipped < visited && next != null; skipped++) {
+                next = cursor.next();
             }
+            RangeResponse page;
+            do {
+                List<KeyValue> kvs = new ArrayList<>();
+                for (long bytes = 0; next != null && bytes < ARCHIVE_PAGE_BYTES && kvs.size() < Math.min(limit - visited,
+                        RangeResponse.KEYS_MAX); next = cursor.next()) {
+                    kvs.add(keys.keysOnly() ? withoutValue(next) : next);
+                    bytes += next.key().size() + next.value().size();
+                }
+                page = new RangeResponse(0, keys.revision(), kvs, next == null ? null : MORE);
+                progress.clear();
+                visit(page, visitor);
+            } while (next != null && visited < limit && !invocation.out().isBroken());
+            return page;
         } catch (RequestException e) {
             throw Moment.withoutArchive(e, failure);
         }
+    }
+
+    private static KeyValue withoutValue(KeyValue kv) {
+        return new KeyValue(kv.key(), Bytes.EMPTY, kv.createRevision(), kv.modRevision(), kv.version(), kv.lease());
     }
 }

@@ -1,14 +1,15 @@
 package dev.raftd.ctl.output;
 
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
-/// Prints lines in UTF-8 and flushes each one.
+/// Prints lines in UTF-8 and flushes each one, except in a [#batch].
 public final class LineOutput {
     /// The indentation of a message, or a label such as `next      `.
     private static final Pattern LABEL = Pattern.compile("[\\w:-]* {2,}");
@@ -17,6 +18,7 @@ public final class LineOutput {
     private final boolean colour;
     private final IntSupplier columns;
     private final UnaryOperator<String> names;
+    private final boolean flushes;
 
     /// Output of unlimited width, such as a file.
     public LineOutput(PrintStream stream, boolean colour) {
@@ -25,10 +27,11 @@ public final class LineOutput {
 
     /// @param columns current width of the terminal, 0 if it is unknown or unlimited
     public LineOutput(PrintStream stream, boolean colour, IntSupplier columns) {
-        this(stream, colour, columns, UnaryOperator.identity());
+        this(stream, colour, columns, UnaryOperator.identity(), true);
     }
 
-    private LineOutput(PrintStream stream, boolean colour, IntSupplier columns, UnaryOperator<String> names) {
+    private LineOutput(PrintStream stream, boolean colour, IntSupplier columns, UnaryOperator<String> names, boolean flushes) {
+        this.flushes = flushes;
         this.names = names;
         this.stream = stream;
         this.colour = colour;
@@ -37,7 +40,16 @@ public final class LineOutput {
 
     /// The same output, with member ids replaced in lines and tables.
     public LineOutput withNames(UnaryOperator<String> idsToNames) {
-        return new LineOutput(stream, colour, columns, idsToNames);
+        return new LineOutput(stream, colour, columns, idsToNames, flushes);
+    }
+
+    /// Flushes only after all lines, which saves a system call for each.
+    public void batch(Consumer<LineOutput> lines) {
+        try {
+            lines.accept(new LineOutput(stream, colour, columns, names, false));
+        } finally {
+            stream.flush();
+        }
     }
 
     /// The same output for text that must not change, such as a key that looks like an id.
@@ -80,8 +92,7 @@ public final class LineOutput {
         for (String line : lines) {
             text.append(colour ? style.on(line) : line).append('\n');
         }
-        stream.print(text);
-        stream.flush();
+        raw(text.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     public void table(TextTable table) {
@@ -93,15 +104,25 @@ public final class LineOutput {
         line(JsonOutput.of(value));
     }
 
-    /// Prints the records as lines of JSON with a single write.
+    /// Prints the records as lines of JSON, and flushes only after the last.
     public void jsonLines(List<?> values) {
-        line(values.stream().map(JsonOutput::of).collect(Collectors.joining("\n")));
+        for (Object value : values) {
+            stream.writeBytes(JsonOutput.utf8(value));
+            stream.write('\n');
+        }
+        stream.flush();
     }
 
     /// Prints the bytes without escaping control characters.
     public void raw(byte[] bytes) {
-        stream.write(bytes, 0, bytes.length);
-        stream.flush();
+        raw(bytes, 0, bytes.length);
+    }
+
+    void raw(byte[] bytes, int offset, int length) {
+        stream.write(bytes, offset, length);
+        if (flushes) {
+            stream.flush();
+        }
     }
 
     /// Whether the output has a limited width. Otherwise, a program may read it.

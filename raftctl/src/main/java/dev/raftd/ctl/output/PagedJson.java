@@ -8,12 +8,18 @@ import java.util.List;
 public final class PagedJson implements AutoCloseable {
     private final LineOutput out;
     private final String listStart;
+    private final String ending;
     private boolean isOpen;
     private boolean hasItems;
 
-    /// @param field the name of the list in the record
+    /// @param field the name of the list in the record; the record may lack it if there are no items
     public PagedJson(LineOutput out, String field) {
+        this(out, field, "\n");
+    }
+
+    private PagedJson(LineOutput out, String field, String ending) {
         this.out = out;
+        this.ending = ending;
         listStart = "\"" + field + "\":[";
     }
 
@@ -27,10 +33,23 @@ public final class PagedJson implements AutoCloseable {
             isOpen = true;
         }
         if (!items.isEmpty()) {
-            String array = JsonOutput.of(items);
-            print((hasItems ? "," : "") + array.substring(1, array.length() - 1));
-            hasItems = true;
+            byte[] array = JsonOutput.utf8(items);
+            separateItem();
+            out.raw(array, 1, array.length - 2);
         }
+    }
+
+    /// Starts an item that has a long list of its own. Call it after [#add], and end the item before the next one.
+    public PagedJson item(String field) {
+        separateItem();
+        return new PagedJson(out, field, "");
+    }
+
+    private void separateItem() {
+        if (hasItems) {
+            print(",");
+        }
+        hasItems = true;
     }
 
     /// Prints the fields after the list.
@@ -42,7 +61,8 @@ public final class PagedJson implements AutoCloseable {
     }
 
     private int listOffset(String json) {
-        return json.indexOf(listStart) + listStart.length();
+        int start = json.indexOf(listStart);
+        return start < 0 ? json.length() : start + listStart.length();
     }
 
     private void print(String text) {
@@ -52,7 +72,7 @@ public final class PagedJson implements AutoCloseable {
     @Override
     public void close() {
         if (isOpen) {
-            print("\n");
+            print(ending);
         }
     }
 }

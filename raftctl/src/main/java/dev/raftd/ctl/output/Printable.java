@@ -2,6 +2,7 @@ package dev.raftd.ctl.output;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.QuotedText;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /// Makes any text safe to show on a terminal: unprintable characters are escaped in the notation of Go's `%q`.
@@ -15,8 +16,9 @@ public final class Printable {
 
     /// A key or value on a line with other text: unchanged if that is unambiguous, otherwise [#quoted].
     public static String word(Bytes bytes) {
-        String text = bytes.asUtf8();
-        boolean plain = text != null && !text.isEmpty() && text.codePoints().allMatch(Printable::isPrintable)
+        boolean isAscii = isPrintableAscii(bytes.array());
+        String text = isAscii ? new String(bytes.array(), StandardCharsets.ISO_8859_1) : bytes.asUtf8();
+        boolean plain = text != null && !text.isEmpty() && (isAscii || text.codePoints().allMatch(Printable::isPrintable))
                 && text.charAt(0) != '"' && text.charAt(0) != ' ' && text.charAt(text.length() - 1) != ' ';
         return plain && text != null ? text : quoted(bytes);
     }
@@ -59,6 +61,15 @@ public final class Printable {
             return text;
         }
         return text.substring(0, text.offsetByCodePoints(0, charactersMax - 1)) + "…";
+    }
+
+    static boolean isPrintableAscii(byte[] bytes) {
+        for (byte b : bytes) {
+            if (b < ' ' || b == 0x7f) {
+                return false;
+            }
+        }
+        return true;
     }
 
     static boolean isPrintable(int codePoint) {

@@ -58,7 +58,7 @@ public final class Invocation {
         return session.out();
     }
 
-    Format format() {
+    public Format format() {
         Format given = options.format != null ? options.format : options.etcdctlFormat;
         return given != null ? given : session.settings().format();
     }

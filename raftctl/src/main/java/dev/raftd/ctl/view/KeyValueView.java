@@ -2,15 +2,15 @@ package dev.raftd.ctl.view;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.CountResponse;
-import dev.raftd.api.DeleteResponse;
 import dev.raftd.api.KeyChange;
 import dev.raftd.api.KeyValue;
 import dev.raftd.api.RangeResponse;
-import dev.raftd.api.TxnResponse;
 import dev.raftd.api.WriteResponse;
+import dev.raftd.ctl.client.service.KvOperation.KeyDetail;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.TextTable;
+import java.util.List;
 
 /// Results of reading and writing keys.
 public final class KeyValueView {
@@ -22,12 +22,17 @@ public final class KeyValueView {
         out.line(Long.toString(answer.count()));
     }
 
-    public static void line(KeyValue kv, boolean keysOnly, ValueText values, LineOutput out) {
-        if (keysOnly) {
-            values.printKey(kv.key(), out);
-        } else {
-            out.line(Printable.word(kv.key()) + " " + values.word(kv.key(), kv.value()));
-        }
+    /// Prints a line for each key.
+    public static void lines(List<KeyValue> kvs, KeyDetail detail, ValueText values, LineOutput out) {
+        out.batch(lines -> {
+            for (KeyValue kv : kvs) {
+                switch (detail) {
+                    case KEYS -> values.printKey(kv.key(), lines);
+                    case VALUES -> values.printValue(kv, lines);
+                    case ALL, COUNT -> lines.line(Printable.word(kv.key()) + " " + values.word(kv.key(), kv.value()));
+                }
+            }
+        });
     }
 
     public static TextTable rangeTable() {
@@ -40,7 +45,7 @@ public final class KeyValueView {
             table.row(Printable.word(kv.key()), Printable.cut(values.word(kv.key(), kv.value()), VALUE_CHARACTERS_MAX),
                     kv.createRevision(), kv.modRevision(), kv.version());
         }
-        table.printPage(out);
+        out.batch(table::printPage);
     }
 
     public static void written(WriteResponse answer, LineOutput out) {
@@ -58,24 +63,5 @@ public final class KeyValueView {
         Bytes key = change.key();
         out.line((value == null ? "del " : "put ") + Printable.word(key) + (value == null ? "" : " " + values.word(key, value))
                 + "  revision " + change.revision() + (previous == null ? "" : "  was " + values.word(key, previous)));
-    }
-
-    public static void deletedKeys(DeleteResponse answer, LineOutput out) {
-        out.line("deleted " + answer.deleted() + (answer.deleted() == 1 ? " key" : " keys") + "  revision " + answer.revision());
-    }
-
-    public static void transaction(TxnResponse answer, LineOutput out) {
-        out.line((answer.succeeded() ? "all conditions held" : "a condition did not hold") + "  revision " + answer.revision());
-        for (TxnResponse.OperationOutput result : answer.results()) {
-            if (result.kvs() != null && result.kvs().isEmpty()) {
-                out.line("(no key found)");
-            } else if (result.kvs() != null) {
-                result.kvs().forEach(kv -> out.line(Printable.word(kv.key()) + " " + Printable.word(kv.value())));
-            } else if (result.deleted() != null) {
-                out.line("deleted " + result.deleted());
-            } else if (result.txn() != null) {
-                out.line(result.txn().succeeded() ? "the inner conditions held" : "an inner condition did not hold");
-            }
-        }
     }
 }

@@ -3,7 +3,7 @@ package dev.raftd.ctl.client.service;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.CompactRequest;
 import dev.raftd.api.CountResponse;
-import dev.raftd.api.DeleteResponse;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.GetResponse;
 import dev.raftd.api.HistoryResponse;
 import dev.raftd.api.KeyValue;
@@ -17,12 +17,12 @@ import dev.raftd.api.TxnResponse;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.ctl.client.ApiRequest;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.JsonAnswer;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.RequestTarget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes keys through raftd's own API. A write may be retried, because it is sent within a session.
@@ -80,24 +80,29 @@ public final class KeyClient {
         return new RangeResponse(last.index(), last.revision(), List.copyOf(kvs), last.next());
     }
 
+    /// Receives the pages of a list.
+    @FunctionalInterface
+    public interface PageVisitor {
+        void visit(RangeResponse page) throws RequestException;
+    }
+
     /// Visits up to `limit` keys page by page, all as of one revision.
     ///
     /// @return the last page
-    public RangeResponse pages(KeySelection keys, long limit, Consumer<RangeResponse> visitor) throws RequestException {
+    public RangeResponse pages(KeySelection keys, long limit, PageVisitor visitor) throws RequestException {
         return pages(keys, limit, visitor, () -> false);
     }
 
     /// @param isCancelled asked before each further page
-    public RangeResponse pages(KeySelection keys, long limit, Consumer<RangeResponse> visitor, BooleanSupplier isCancelled)
-            throws RequestException {
+    public RangeResponse pages(KeySelection keys, long limit, PageVisitor visitor, BooleanSupplier isCancelled) throws RequestException {
         RangeResponse page = page(keys, limit, null);
-        visitor.accept(page);
+        visitor.visit(page);
         KeySelection rest = keys.at(page.revision());
         long remaining = limit - page.kvs().size();
         for (String next = page.next(); next != null && remaining > 0 && !isCancelled.getAsBoolean(); next = page.next()) {
             page = page(rest, remaining, next);
             remaining -= page.kvs().size();
-            visitor.accept(page);
+            visitor.visit(page);
         }
         return page;
     }
@@ -111,11 +116,29 @@ public final class KeyClient {
 
     private RangeResponse page(KeySelection keys, long limit, @Nullable String token) throws RequestException {
         RequestTarget target = keys.target("limit", Math.min(limit, RangeResponse.KEYS_MAX));
-        return cluster.send(ApiRequest.read((token == null ? target : target.parameter("page", token)).toString(), RangeResponse.class));
+        return list(token == null ? target : target.parameter("page", token), RangeResponse.class);
     }
 
     public CountResponse count(KeySelection keys) throws RequestException {
-        return cluster.send(ApiRequest.read(keys.target("count", true).toString(), CountResponse.class));
+        return list(keys.target("count", true), CountResponse.class);
+    }
+
+    private <T> T list(RequestTarget target, Class<T> answer) throws RequestException {
+        try {
+            return cluster.send(ApiRequest.read(target.toString(), answer));
+        } catch (RequestException e) {
+            throw explainingOldMember(e);
+        }
+    }
+
+    /// A member refuses the parameters and fields of later releases. It has no error code of its own for that.
+    private static RequestException explainingOldMember(RequestException e) {
+        String detail = e.problem().detail();
+        boolean isUnknown = (e.is(ErrorCode.INVALID_ARGUMENT) || e.is(ErrorCode.MALFORMED_JSON)) && detail.startsWith("unknown ");
+        return isUnknown
+                ? e.reworded("the member is too old for this command's options (" + detail.split(";", 2)[0] + ")",
+                        "upgrade the member, name an upgraded one with -e, or use etcdctl")
+                : e;
     }
 
     /// A page of the changes of a key, beginning with the oldest ones.
@@ -133,18 +156,29 @@ public final class KeyClient {
         return cluster.send(ApiRequest.read(target.toString(), HistoryResponse.class));
     }
 
-    public DeleteResponse deletePrefix(Bytes prefix) throws RequestException {
-        return cluster.writeInSession("DELETE", new RequestTarget(Paths.KV).parameter("prefix", prefix).toString(), null,
-                DeleteResponse.class);
-    }
-
-    /// @param transaction JSON, see `docs/reference/http-api.md`
-    public TxnResponse transaction(byte[] transaction) throws RequestException {
-        return cluster.writeInSession("POST", Paths.TXN, transaction, TxnResponse.class);
-    }
-
     public TxnResponse transaction(TxnRequest transaction) throws RequestException {
-        return transaction(cluster.json(transaction));
+        return cluster.writeInSession("POST", Paths.TXN, cluster.json(transaction), TxnResponse.class);
+    }
+
+    /// Runs a transaction whose result can have any size.
+    ///
+    /// @param transaction JSON, see `docs/reference/http-api.md`
+    public TxnAnswer open(byte[] transaction) throws RequestException {
+        return new TxnAnswer(cluster.writeInSession("POST", Paths.TXN, transaction, JsonAnswer.class), true);
+    }
+
+    /// @param withDetails whether the answer must have all that etcd's would have
+    public TxnAnswer open(KeyTransaction transaction, boolean withDetails) throws RequestException {
+        String target = new RequestTarget(Paths.TXN).flag("details", withDetails).flag("serializable", transaction.isSerializable())
+                .toString();
+        byte[] body = cluster.json(transaction.request());
+        try {
+            return transaction.isReadOnly()
+                    ? new TxnAnswer(cluster.send(ApiRequest.idempotent("POST", target, body, JsonAnswer.class)), false)
+                    : new TxnAnswer(cluster.writeInSession("POST", target, body, JsonAnswer.class), true);
+        } catch (RequestException e) {
+            throw explainingOldMember(e);
+        }
     }
 
     public RevisionResponse compact(long revision) throws RequestException {

@@ -2,6 +2,7 @@ package dev.raftd.ctl.client.service;
 
 import dev.raftd.api.Bytes;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// The keys that an operation applies to, in the form of etcd's API.
 ///
@@ -50,18 +51,17 @@ public record KeySpan(Bytes key, Bytes end, boolean prefix) {
         return end.isEmpty();
     }
 
-    /// Whether raftd's own API can express this span.
-    boolean isKeyOrPrefix() {
-        return prefix || isSingleKey();
+    /// The end as `/v1` expects it: empty for no upper bound, and null for a single key or a prefix.
+    @Nullable
+    Bytes rangeEnd() {
+        if (prefix || isSingleKey()) {
+            return null;
+        }
+        return end.equals(ZERO) ? Bytes.EMPTY : end;
     }
 
     /// The first key of the span. No key is empty.
     Bytes start() {
         return key.isEmpty() ? ZERO : key;
-    }
-
-    /// The part of the span after one of its keys.
-    KeySpan after(Bytes last) {
-        return between(Bytes.of(Arrays.copyOf(last.array(), last.size() + 1)), end);
     }
 }

@@ -2,19 +2,31 @@ package dev.raftd.ctl.client.service;
 
 import dev.raftd.api.TxnRequest;
 import dev.raftd.api.TxnRequest.TxnCondition;
-import dev.raftd.api.TxnRequest.TxnOperation;
+import dev.raftd.ctl.client.service.KvOperation.GetKeys;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /// A transaction as etcdctl's language describes it.
 public record KeyTransaction(List<TxnCondition> conditions, List<KvOperation> then, List<KvOperation> otherwise) {
-    /// The same transaction in raftd's own API, where a write can be retried safely; empty if only etcd's API can express it.
-    public Optional<TxnRequest> plain() {
-        return plain(then).flatMap(first -> plain(otherwise).map(second -> new TxnRequest(conditions, first, second)));
+    public static KeyTransaction of(KvOperation operation) {
+        return new KeyTransaction(List.of(), List.of(operation), List.of());
     }
 
-    private static Optional<List<TxnOperation>> plain(List<KvOperation> operations) {
-        List<TxnOperation> plain = operations.stream().flatMap(operation -> operation.plain().stream()).toList();
-        return plain.size() == operations.size() ? Optional.of(plain) : Optional.empty();
+    TxnRequest request() {
+        return new TxnRequest(conditions, then.stream().map(KvOperation::step).toList(),
+                otherwise.stream().map(KvOperation::step).toList());
+    }
+
+    boolean isReadOnly() {
+        return operations().allMatch(GetKeys.class::isInstance);
+    }
+
+    /// Whether the transaction only reads, and every read accepts stale keys.
+    boolean isSerializable() {
+        return operations().findAny().isPresent() && operations().allMatch(each -> each instanceof GetKeys get && get.serializable());
+    }
+
+    private Stream<KvOperation> operations() {
+        return Stream.concat(then.stream(), otherwise.stream());
     }
 }

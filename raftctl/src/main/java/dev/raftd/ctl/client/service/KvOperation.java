@@ -1,15 +1,21 @@
 package dev.raftd.ctl.client.service;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.TxnRequest.ReadOptions;
 import dev.raftd.api.TxnRequest.TxnOperation;
+import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A put, get or delete with all options of etcdctl.
 public sealed interface KvOperation {
-    /// The same operation in raftd's own API; empty if only etcd's API can express it.
-    Optional<TxnOperation> plain();
+    /// The operation as a step of `POST /v1/txn`. It has only the fields that it needs, because an older member refuses the others.
+    TxnOperation step();
+
+    private static @Nullable Boolean flag(boolean isSet) {
+        return isSet ? Boolean.TRUE : null;
+    }
 
     /// Parses a hexadecimal lease id; 0 means no lease.
     ///
@@ -27,10 +33,10 @@ public sealed interface KvOperation {
     /// @param ignoreLease whether the key keeps its lease
     record PutKey(Bytes key, Bytes value, long lease, boolean previous, boolean ignoreValue, boolean ignoreLease) implements KvOperation {
         @Override
-        public Optional<TxnOperation> plain() {
-            return previous || ignoreValue || ignoreLease
-                    ? Optional.empty()
-                    : Optional.of(TxnOperation.put(key, value, lease == 0 ? null : Long.toHexString(lease)));
+        public TxnOperation step() {
+            List<String> keep = Stream.of("value", "lease").filter(field -> field.equals("value") ? ignoreValue : ignoreLease).toList();
+            return new TxnOperation(key, ignoreValue ? null : value, lease == 0 ? null : Long.toHexString(lease), null, null, null, null,
+                    null, flag(previous), keep.isEmpty() ? null : keep, null);
         }
     }
 
@@ -40,18 +46,29 @@ public sealed interface KvOperation {
             implements
                 KvOperation {
         @Override
-        public Optional<TxnOperation> plain() {
-            boolean isPlain = keys.isKeyOrPrefix() && revision == 0 && limit == 0 && !serializable && detail == KeyDetail.ALL
-                    && order.equals(KeyOrder.BY_KEY);
-            return isPlain ? Optional.of(TxnOperation.get(keys.key(), keys.prefix())) : Optional.empty();
+        public TxnOperation step() {
+            String only = switch (detail) {
+                case ALL, VALUES -> null;
+                case KEYS -> "keys";
+                case COUNT -> "count";
+            };
+            ReadOptions read = new ReadOptions(revision == 0 ? null : revision, limit == 0 ? null : limit,
+                    order.target().equals(KeyOrder.BY_KEY.target()) ? null : order.target(), flag(order.descending()), only);
+            return new TxnOperation(null, null, null, keys.key(), null, keys.prefix(), null, keys.rangeEnd(), null, null,
+                    read.equals(ReadOptions.NONE) ? null : read);
+        }
+
+        /// The keys of a prefix or a range, for reading them page by page.
+        public KeySelection selection(long readRevision) {
+            return new KeySelection(keys.key(), keys.rangeEnd(), readRevision, serializable, detail == KeyDetail.KEYS);
         }
     }
 
     /// @param previous whether to return the deleted keys and values
     record DeleteKeys(KeySpan keys, boolean previous) implements KvOperation {
         @Override
-        public Optional<TxnOperation> plain() {
-            return keys.isKeyOrPrefix() && !previous ? Optional.of(TxnOperation.delete(keys.key(), keys.prefix())) : Optional.empty();
+        public TxnOperation step() {
+            return new TxnOperation(null, null, null, null, keys.key(), keys.prefix(), null, keys.rangeEnd(), flag(previous), null, null);
         }
     }
 
@@ -71,20 +88,20 @@ public sealed interface KvOperation {
         }
     }
 
-    /// @param target the name of a sort target in etcd's API
+    /// @param target the value of [ReadOptions#sort]
     record KeyOrder(String target, boolean descending) {
-        public static final KeyOrder BY_KEY = new KeyOrder("KEY", false);
+        public static final KeyOrder BY_KEY = new KeyOrder("key", false);
 
         /// Parses the values of `--sort-by` and `--order`.
         ///
         /// @throws IllegalArgumentException if a value is unknown
         public static KeyOrder of(@Nullable String sortBy, @Nullable String order) {
             String target = switch (sortBy == null ? "" : sortBy.toUpperCase(Locale.ROOT)) {
-                case "", "KEY" -> "KEY";
-                case "CREATE" -> "CREATE";
-                case "MODIFY" -> "MOD";
-                case "VALUE" -> "VALUE";
-                case "VERSION" -> "VERSION";
+                case "", "KEY" -> "key";
+                case "CREATE" -> "createRevision";
+                case "MODIFY" -> "modRevision";
+                case "VALUE" -> "value";
+                case "VERSION" -> "version";
                 default -> throw new IllegalArgumentException("--sort-by is '" + sortBy + "'; use KEY, CREATE, MODIFY, VALUE or VERSION");
             };
             return new KeyOrder(target, switch (order == null ? "" : order.toUpperCase(Locale.ROOT)) {

@@ -6,10 +6,12 @@ import dev.raftd.api.LeasesResponse.GrantedLease;
 import dev.raftd.api.RangeResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
-import dev.raftd.ctl.client.service.KeyClient;
 import dev.raftd.ctl.client.service.KeySelection;
 import dev.raftd.ctl.client.service.LeaseClient;
 import dev.raftd.ctl.files.ExportedKey;
+import dev.raftd.ctl.kv.AtOption;
+import dev.raftd.ctl.kv.KeyReader;
+import dev.raftd.ctl.kv.PrefixOption;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
@@ -20,6 +22,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,10 +36,13 @@ public final class ExportCommand implements Callable<Integer> {
     private long withEndedLease;
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Export only keys that start with this text.")
-    private String prefix = "";
+    private @Nullable String argument;
 
-    @Option(names = "--rev", paramLabel = "N", description = "Export the keys as of this revision (default: the current one).")
-    private long revision;
+    @Mixin
+    private PrefixOption prefix = new PrefixOption();
+
+    @Mixin
+    private AtOption at = new AtOption();
 
     @Option(names = "--serializable", description = "Read the keys from the connected member's own store; they may be stale. "
             + "The TTLs of their leases still need a quorum.")
@@ -49,14 +55,8 @@ public final class ExportCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandException, RequestException {
         Cluster cluster = invocation.cluster();
-        KeySelection keys = new KeySelection(Bytes.utf8(prefix), revision, serializable, false);
-        String next = null;
-        do {
-            RangeResponse page = new KeyClient(cluster).page(keys, next);
-            print(cluster, page);
-            keys = keys.at(page.revision());
-            next = page.next();
-        } while (next != null);
+        KeySelection keys = new KeySelection(Bytes.utf8(prefix.orArgument(argument)), at.revision(invocation), serializable, false);
+        new KeyReader(invocation, keys, at.usesArchive()).pages(Long.MAX_VALUE, page -> print(cluster, page));
         if (withEndedLease > 0) {
             invocation.session().err().message("raftctl: " + withEndedLease + " of the exported keys have a lease that has ended since; "
                     + "they may stand for locks or services that are gone, so 'import' writes them only with --detach-ended-leases");
@@ -71,9 +71,7 @@ public final class ExportCommand implements Callable<Integer> {
                     ? new ExportedKey(kv.key(), kv.value(), null, null)
                     : new ExportedKey(kv.key(), kv.value(), Long.toHexString(kv.lease()), ttl(cluster, kv.lease())));
         }
-        if (!lines.isEmpty()) {
-            invocation.out().jsonLines(lines);
-        }
+        invocation.out().jsonLines(lines);
     }
 
     /// Null if the lease has ended. One list is enough, because it is newer than the exported revision.

@@ -1,23 +1,29 @@
 package dev.raftd.ctl.command.keys;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.TxnResponse.OperationOutput;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.service.KeyClient;
 import dev.raftd.ctl.client.service.KeySpan;
 import dev.raftd.ctl.client.service.KvOperation.DeleteKeys;
-import dev.raftd.ctl.kv.GatewayOperation;
+import dev.raftd.ctl.client.service.TxnAnswer;
+import dev.raftd.ctl.kv.PrefixOption;
+import dev.raftd.ctl.kv.SingleOperation;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
 import dev.raftd.ctl.session.KeyConverter;
+import dev.raftd.ctl.view.KeyResultView;
 import dev.raftd.ctl.view.KeyValueView;
+import dev.raftd.ctl.view.ValueText;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
@@ -26,8 +32,8 @@ import picocli.CommandLine.TypeConversionException;
 public final class DelCommand implements Callable<Integer> {
     private final Invocation invocation;
 
-    @Parameters(index = "0", paramLabel = "KEY", description = "The key, as text.")
-    private String name = "";
+    @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The key, as text.")
+    private @Nullable String name;
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "END", description = "End of the range; not included.")
     private String end = "";
@@ -44,8 +50,8 @@ public final class DelCommand implements Callable<Integer> {
     @Option(names = "--if-revision", paramLabel = "N", description = "Delete the key only if it was last modified at this revision.")
     private @Nullable Long ifRevision;
 
-    @Option(names = "--prefix", description = "Delete all keys that start with KEY.")
-    private boolean prefix;
+    @Mixin
+    private PrefixOption prefixOption = new PrefixOption();
 
     public DelCommand(Invocation invocation) {
         this.invocation = invocation;
@@ -53,42 +59,49 @@ public final class DelCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        if (prefix && ifRevision != null) {
+        String prefix = prefixOption.orKey(name);
+        if (prefix != null && ifRevision != null) {
             throw CommandException.usage("usage", "--prefix and --if-revision cannot be combined",
                     "delete a single key, or use 'raftctl txn' with a condition");
         }
-        KeySpan keys = keys();
-        Bytes key = keys.key();
-        boolean needsGateway = previous || !(prefix || keys.isSingleKey());
-        if (needsGateway && ifRevision != null) {
+        KeySpan keys = keys(prefix);
+        boolean isPlain = keys.isSingleKey() && !previous;
+        if (!isPlain && ifRevision != null) {
             throw CommandException.usage("usage", "--if-revision cannot be combined with --prev or a range",
                     "use 'raftctl txn' with a condition");
         }
-        if (needsGateway || (invocation.isEtcdctlJson() && ifRevision == null)) {
-            DeleteKeys delete = new DeleteKeys(keys, previous);
-            ObjectNode response = invocation.gateway().run(delete);
-            if (keys.isSingleKey() && !invocation.isEtcdctlJson() && response.path("deleted").asLong() == 0) {
-                throw notFound();
-            }
-            return GatewayOperation.show(invocation, delete, response);
+        if (!isPlain || (invocation.isEtcdctlJson() && ifRevision == null)) {
+            return deleteInTransaction(new DeleteKeys(keys, previous));
         }
-        if (prefix) {
-            return invocation.show(new KeyClient(invocation.cluster()).deletePrefix(key), KeyValueView::deletedKeys);
-        }
-        WriteResponse answer = new KeyClient(invocation.cluster()).delete(key, ifRevision);
+        WriteResponse answer = new KeyClient(invocation.cluster()).delete(keys.key(), ifRevision);
         if (!answer.existed()) {
-            throw notFound();
+            throw notFound(keys.key());
         }
         return invocation.show(answer, KeyValueView::deleted);
     }
 
-    private KeySpan keys() throws CommandException {
+    private int deleteInTransaction(DeleteKeys delete) throws CommandException, RequestException {
+        try (TxnAnswer answer = SingleOperation.open(invocation, delete)) {
+            OperationOutput result = answer.onlyResult();
+            if (delete.keys().isSingleKey() && !invocation.isEtcdctlJson() && Objects.equals(result.deleted(), 0L)) {
+                throw notFound(delete.keys().key());
+            }
+            new KeyResultView(answer, invocation.format(), ValueText.LITERAL, invocation.out()).operation(delete, result);
+        }
+        return ExitCode.OK;
+    }
+
+    private KeySpan keys(@Nullable String prefix) throws CommandException {
         // an unset variable in a script must not delete everything
-        if (prefix && name.isEmpty()) {
-            throw CommandException.usage("usage", "KEY: the key is empty", "to delete all keys, run: raftctl del --from-key ''");
+        if (prefix != null && prefix.isEmpty()) {
+            throw CommandException.usage("usage", "the prefix is missing or empty", "to delete all keys, run: raftctl del --from-key ''");
+        }
+        String first = prefix != null ? prefix : name;
+        if (first == null) {
+            throw CommandException.usage("usage", "KEY is missing", "see 'raftctl del --help'");
         }
         try {
-            return KeySpan.of(fromKey ? Bytes.utf8(name) : new KeyConverter().convert(name), Bytes.utf8(end), prefix, fromKey);
+            return KeySpan.of(fromKey ? Bytes.utf8(first) : new KeyConverter().convert(first), Bytes.utf8(end), prefix != null, fromKey);
         } catch (TypeConversionException e) {
             throw CommandException.usage("usage", "KEY: " + e.getMessage(), "see 'raftctl del --help'");
         } catch (IllegalArgumentException e) {
@@ -96,8 +109,8 @@ public final class DelCommand implements Callable<Integer> {
         }
     }
 
-    private CommandException notFound() {
+    private static CommandException notFound(Bytes key) {
         return new CommandException(ExitCode.NOT_FOUND, ErrorCode.KEY_NOT_FOUND.toString(),
-                "key " + Printable.quoted(Bytes.utf8(name)) + " does not exist", ErrorCode.KEY_NOT_FOUND.next());
+                "key " + Printable.quoted(key) + " does not exist", ErrorCode.KEY_NOT_FOUND.next());
     }
 }

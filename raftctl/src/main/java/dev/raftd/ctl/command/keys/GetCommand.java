@@ -1,27 +1,36 @@
 package dev.raftd.ctl.command.keys;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.CountResponse;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.GetResponse;
+import dev.raftd.api.RangeResponse;
+import dev.raftd.api.TxnResponse.OperationOutput;
 import dev.raftd.ctl.client.RequestException;
-import dev.raftd.ctl.client.service.KeySelection;
 import dev.raftd.ctl.client.service.KeySpan;
+import dev.raftd.ctl.client.service.KvOperation;
 import dev.raftd.ctl.client.service.KvOperation.GetKeys;
 import dev.raftd.ctl.client.service.KvOperation.KeyDetail;
 import dev.raftd.ctl.client.service.KvOperation.KeyOrder;
-import dev.raftd.ctl.client.service.KvOperation;
+import dev.raftd.ctl.client.service.TxnAnswer;
+import dev.raftd.ctl.kv.AtOption;
 import dev.raftd.ctl.kv.DecodedOutput;
-import dev.raftd.ctl.kv.GatewayOperation;
 import dev.raftd.ctl.kv.KeyReader;
-import dev.raftd.ctl.kv.Moment;
+import dev.raftd.ctl.kv.PrefixOption;
+import dev.raftd.ctl.kv.SingleOperation;
+import dev.raftd.ctl.output.PagedJson;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
 import dev.raftd.ctl.session.KeyConverter;
+import dev.raftd.ctl.view.EtcdctlJson;
 import dev.raftd.ctl.view.KeyValueView;
 import dev.raftd.ctl.view.ValueText;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,7 +43,7 @@ import picocli.CommandLine.TypeConversionException;
 
 @Command(name = "get", description = {
         "Prints the value of a key and a newline. On a terminal, a value that is not printable text is quoted.",
-        "With --prefix, prints all keys that start with KEY and their values, one per line.",
+        "With --prefix, prints all keys that start with PREFIX and their values, one per line.",
         "With END, prints the keys from KEY up to but excluding END in the same way."}, footer = {"",
                 "Example: raftctl get KEY --at 1h --decode yaml --for-apply | kubectl apply -f -"})
 public final class GetCommand implements Callable<Integer> {
@@ -65,8 +74,8 @@ public final class GetCommand implements Callable<Integer> {
     @Option(names = "--consistency", paramLabel = "l|s", description = "etcdctl's option: s is the same as --serializable.")
     private @Nullable String consistency;
 
-    @Option(names = "--prefix", description = "Read all keys that start with KEY, or all keys if KEY is omitted.")
-    private boolean prefix;
+    @Mixin
+    private PrefixOption prefixOption = new PrefixOption();
 
     @Option(names = "--keys-only", description = "Print keys without values.")
     private boolean keysOnly;
@@ -80,15 +89,11 @@ public final class GetCommand implements Callable<Integer> {
     @Option(names = "--serializable", description = "Read from the connected member without a quorum; the value may be stale.")
     private boolean serializable;
 
-    @Option(names = {"--rev", "--revision"}, paramLabel = "N", description = "Read as of this revision, or 0 for the current one.")
-    private long revision;
-
     @Option(names = "--raw", description = "Print the exact bytes of the value and nothing else.")
     private boolean raw;
 
-    @Option(names = "--at", paramLabel = "REVISION|TIME", description = "Read as of a revision, or a time such as 7:35 or "
-            + "'20 minutes ago', from the history or else from the archive.")
-    private @Nullable String at;
+    @Mixin
+    private AtOption at = new AtOption();
 
     @Option(names = "--decode", paramLabel = "json|yaml", description = "Print a Kubernetes object, or any JSON, as kubectl does.")
     private @Nullable String decode;
@@ -100,45 +105,63 @@ public final class GetCommand implements Callable<Integer> {
     @Mixin
     private DescribeOption describe = new DescribeOption();
 
+    /// Null without `--prefix`.
+    private @Nullable String prefix;
+
     public GetCommand(Invocation invocation) {
         this.invocation = invocation;
     }
 
     @Override
     public Integer call() throws CommandException, RequestException {
+        prefix = prefixOption.orKey(name);
         checkOptions();
         checkDecoding();
-        GetKeys get = operation();
-        boolean isKeyOrPlainPrefix = get.keys().isSingleKey() || (prefix && !valuesOnly && get.order().equals(KeyOrder.BY_KEY));
-        if (invocation.isEtcdctlJson() || !isKeyOrPlainPrefix) {
-            if (at != null || decode != null) {
-                throw CommandException.usage("usage", (at != null ? "--at" : "--decode") + " reads one key, or a prefix in key order",
-                        "remove END, --from-key, --sort-by, --order, --print-value-only and -w json");
-            }
-            return GatewayOperation.show(invocation, get, invocation.gateway().run(get), values());
+        KeySpan keys = keys();
+        KeyOrder keyOrder = parse(() -> KeyOrder.of(sortBy, order));
+        KeyDetail detail = parse(() -> KeyDetail.of(keysOnly, valuesOnly, count));
+        boolean isSerializable = parse(() -> KvOperation.isSerializable(consistency)) || serializable;
+        // the store lists keys in pages only in their own order
+        boolean isSorted = !keyOrder.equals(KeyOrder.BY_KEY) && !keys.isSingleKey() && !count;
+        if (decode != null && (isSorted || invocation.isEtcdctlJson())) {
+            throw CommandException.usage("usage", "--decode reads keys in key order", "remove --sort-by, --order and -w json");
         }
-        long readRevision = at == null ? revision : Moment.parse("--at", at).revision(invocation);
-        KeyReader reader = new KeyReader(invocation, new KeySelection(get.keys().key(), readRevision, get.serializable(), keysOnly),
-                at != null);
-        long keysMax = limit == 0 ? Long.MAX_VALUE : limit;
+        if (at.usesArchive() && (isSorted || invocation.isEtcdctlJson() || (isRange() && prefix == null))) {
+            throw CommandException.usage("usage", "--at reads one key, or a prefix in key order",
+                    "remove END, --from-key, --sort-by, --order and -w json");
+        }
+        GetKeys get = new GetKeys(keys, at.revision(invocation), limit, isSerializable, detail, keyOrder);
+        if (isSorted || (invocation.isEtcdctlJson() && (keys.isSingleKey() || count))) {
+            return SingleOperation.run(invocation, get, values());
+        }
+        if (invocation.isEtcdctlJson()) {
+            return getRangeAsEtcdctl(get);
+        }
+        KeyReader reader = new KeyReader(invocation, get.selection(get.revision()), at.usesArchive());
         if (decode != null) {
-            return getDecoded(reader, keysMax);
+            return getDecoded(reader, get.revision());
         }
-        return prefix ? getPrefix(reader, keysMax) : getKey(reader.key());
+        return isRange() ? getRange(reader, detail) : getKey(reader.key());
     }
 
-    private GetKeys operation() {
-        if (name == null && !prefix) {
+    private KeySpan keys() {
+        if (name == null && prefix == null) {
             throw new ParameterException(spec.commandLine(), "Missing required parameter: 'KEY'");
         }
-        Bytes key = Bytes.utf8(name == null ? "" : name);
+        Bytes key = isRange() ? Bytes.utf8(prefix != null ? prefix : Objects.requireNonNull(name)) : parseKey();
+        return parse(() -> KeySpan.of(key, Bytes.utf8(end), prefix != null, fromKey));
+    }
+
+    private <T> T parse(Supplier<T> options) {
         try {
-            return new GetKeys(KeySpan.of(isRange() ? key : parseKey(), Bytes.utf8(end), prefix, fromKey), revision, limit,
-                    KvOperation.isSerializable(consistency) || serializable, KeyDetail.of(keysOnly, valuesOnly, count),
-                    KeyOrder.of(sortBy, order));
+            return options.get();
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
+    }
+
+    private long keysMax() {
+        return limit == 0 ? Long.MAX_VALUE : limit;
     }
 
     /// `--print-value-only` asks for the values themselves, also on a terminal.
@@ -147,15 +170,15 @@ public final class GetCommand implements Callable<Integer> {
     }
 
     private boolean isRange() {
-        return prefix || fromKey || !end.isEmpty();
+        return prefix != null || fromKey || !end.isEmpty();
     }
 
     private void checkOptions() throws CommandException {
-        if (limit < 0 || revision < 0) {
-            throw new ParameterException(spec.commandLine(), (limit < 0 ? "--limit" : "--rev") + " must be 0 or more");
+        if (limit < 0) {
+            throw new ParameterException(spec.commandLine(), "--limit must be 0 or more");
         }
         if (isRange() && raw) {
-            throw new ParameterException(spec.commandLine(), "--raw and " + (prefix ? "--prefix" : "a range") + " cannot be combined");
+            throw new ParameterException(spec.commandLine(), "--raw and " + (prefix != null ? "--prefix" : "a range") + " cannot be combined");
         }
         if (raw && (count || keysOnly) || count && keysOnly) {
             throw CommandException.usage("usage", "only one of these is allowed: --raw, --count, --keys-only", "see 'raftctl get --help'");
@@ -175,9 +198,6 @@ public final class GetCommand implements Callable<Integer> {
     }
 
     private void checkDecoding() throws CommandException {
-        if (at != null && revision != 0) {
-            throw CommandException.usage("usage", "--at and --rev cannot be combined", "use one of them");
-        }
         if (decode == null && forApply) {
             throw CommandException.usage("usage", "--for-apply needs --decode", "add --decode yaml");
         }
@@ -190,26 +210,46 @@ public final class GetCommand implements Callable<Integer> {
         }
     }
 
-    private int getDecoded(KeyReader reader, long keysMax) throws CommandException, RequestException {
+    private int getDecoded(KeyReader reader, long revision) throws CommandException, RequestException {
         DecodedOutput output = new DecodedOutput(invocation, "yaml".equals(decode), forApply);
         try {
-            return prefix ? output.list(reader, keysMax) : output.one(reader.key().kv());
+            return isRange() ? output.list(reader, keysMax()) : output.one(reader.key().kv());
         } catch (RequestException e) {
-            throw revision != 0 && e.is(ErrorCode.REVISION_COMPACTED)
+            throw revision != 0 && !at.usesArchive() && e.is(ErrorCode.REVISION_COMPACTED)
                     ? e.reworded(e.problem().detail(), "use --at instead of --rev to read the archive")
                     : e;
         }
     }
 
-    private int getPrefix(KeyReader reader, long keysMax) throws RequestException {
+    private int getRange(KeyReader reader, KeyDetail detail) throws RequestException {
         if (count) {
             return invocation.show(reader.count(), KeyValueView::count);
         }
         if (invocation.isJson()) {
-            invocation.out().json(reader.range(keysMax));
+            reader.printJson(keysMax());
         } else {
             ValueText values = values();
-            reader.forEach(keysMax, kv -> KeyValueView.line(kv, keysOnly, values, invocation.out()));
+            reader.pages(keysMax(), page -> KeyValueView.lines(page.kvs(), detail, values, invocation.out()));
+        }
+        return ExitCode.OK;
+    }
+
+    /// Asks for the header and the count, and then reads pages, which wait for a slow reader and survive the failure of a member.
+    private int getRangeAsEtcdctl(GetKeys get) throws CommandException, RequestException {
+        GetKeys counting = new GetKeys(get.keys(), get.revision(), 0, get.serializable(), KeyDetail.COUNT, get.order());
+        ObjectNode header;
+        long total;
+        long revision;
+        try (TxnAnswer answer = SingleOperation.open(invocation, counting)) {
+            header = EtcdctlJson.header(answer);
+            total = Objects.requireNonNull(answer.onlyResult().count());
+            revision = get.revision() == 0 ? answer.revision() : get.revision();
+        }
+        OperationOutput result = new OperationOutput(null, total, total > keysMax(), null, null, null, null);
+        try (PagedJson json = new PagedJson(invocation.out(), "kvs")) {
+            RangeResponse last = new KeyReader(invocation, get.selection(revision), false).pages(keysMax(),
+                    page -> json.add(EtcdctlJson.result(header, result, page.kvs()), EtcdctlJson.keys(page.kvs())));
+            json.end(EtcdctlJson.result(header, result, last.kvs()));
         }
         return ExitCode.OK;
     }
@@ -231,7 +271,7 @@ public final class GetCommand implements Callable<Integer> {
             return invocation.show(new CountResponse(answer.revision(), 1), KeyValueView::count);
         }
         return invocation.show(answer, keysOnly
-                ? (got, out) -> KeyValueView.line(got.kv(), true, values(), out)
+                ? (got, out) -> KeyValueView.lines(List.of(got.kv()), KeyDetail.KEYS, values(), out)
                 : (got, out) -> values().printValue(got.kv(), out));
     }
 }

@@ -1,12 +1,12 @@
 package dev.raftd.ctl.command.keys;
 
 import dev.raftd.api.Bytes;
-import dev.raftd.api.RangeResponse;
 import dev.raftd.ctl.client.RequestException;
-import dev.raftd.ctl.client.service.KeyClient;
 import dev.raftd.ctl.client.service.KeySelection;
+import dev.raftd.ctl.kv.AtOption;
+import dev.raftd.ctl.kv.KeyReader;
+import dev.raftd.ctl.kv.PrefixOption;
 import dev.raftd.ctl.output.LineOutput;
-import dev.raftd.ctl.output.PagedJson;
 import dev.raftd.ctl.output.Style;
 import dev.raftd.ctl.output.TextTable;
 import dev.raftd.ctl.session.CommandException;
@@ -14,8 +14,8 @@ import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
 import dev.raftd.ctl.view.KeyValueView;
 import dev.raftd.ctl.view.ValueText;
-import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -33,7 +33,13 @@ public final class LsCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Show only keys that start with this text.")
-    private String prefix = "";
+    private @Nullable String argument;
+
+    @Mixin
+    private PrefixOption prefix = new PrefixOption();
+
+    @Mixin
+    private AtOption at = new AtOption();
 
     @Option(names = "--limit", paramLabel = "N", description = "Maximum number of keys (default: all).")
     private long limit = Long.MAX_VALUE;
@@ -53,28 +59,18 @@ public final class LsCommand implements Callable<Integer> {
         if (limit < 1) {
             throw new ParameterException(spec.commandLine(), "--limit must be 1 or more");
         }
-        KeySelection keys = new KeySelection(Bytes.utf8(prefix), 0, serializable, false);
-        LineOutput out = invocation.out();
+        KeySelection keys = new KeySelection(Bytes.utf8(prefix.orArgument(argument)), at.revision(invocation), serializable, false);
+        KeyReader reader = new KeyReader(invocation, keys, at.usesArchive());
         if (invocation.isJson()) {
-            try (PagedJson json = new PagedJson(out, "kvs")) {
-                RangeResponse last = new KeyClient(invocation.cluster()).pages(keys, limit, page -> json.add(withoutKeys(page), page.kvs()),
-                        out::isBroken);
-                json.end(withoutKeys(last));
-            }
-        } else {
-            TextTable table = KeyValueView.rangeTable();
-            ValueText values = describe.valueText(invocation);
-            RangeResponse last = new KeyClient(invocation.cluster()).pages(keys, limit,
-                    page -> KeyValueView.range(page, table, values, out),
-                    out::isBroken);
-            if (last.next() != null) {
-                out.line(Style.FAINT, "... more keys exist; raise --limit to see them");
-            }
+            reader.printJson(limit);
+            return ExitCode.OK;
+        }
+        LineOutput out = invocation.out();
+        TextTable table = KeyValueView.rangeTable();
+        ValueText values = describe.valueText(invocation);
+        if (reader.pages(limit, page -> KeyValueView.range(page, table, values, out)).next() != null) {
+            out.line(Style.FAINT, "... more keys exist; raise --limit to see them");
         }
         return ExitCode.OK;
-    }
-
-    private static RangeResponse withoutKeys(RangeResponse page) {
-        return new RangeResponse(page.index(), page.revision(), List.of(), page.next());
     }
 }

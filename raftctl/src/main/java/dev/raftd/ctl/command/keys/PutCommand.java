@@ -7,7 +7,7 @@ import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.service.KeyClient;
 import dev.raftd.ctl.client.service.KvOperation.PutKey;
-import dev.raftd.ctl.kv.GatewayOperation;
+import dev.raftd.ctl.kv.SingleOperation;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
@@ -18,6 +18,7 @@ import dev.raftd.ctl.session.Session;
 import dev.raftd.ctl.session.ValueSource;
 import dev.raftd.ctl.survey.JourneySurvey;
 import dev.raftd.ctl.view.KeyValueView;
+import dev.raftd.ctl.view.ValueText;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -71,16 +72,17 @@ public final class PutCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        boolean needsGateway = ignoreValue || ignoreLease;
-        boolean needsOwnApi = ifRevision != null || journey;
-        if (needsGateway && needsOwnApi) {
+        boolean keepsPart = ignoreValue || ignoreLease;
+        boolean needsLogPosition = ifRevision != null || journey;
+        if (keepsPart && needsLogPosition) {
             throw CommandException.usage("usage", "--ignore-value and --ignore-lease cannot be combined with --if-revision or --journey",
                     "use 'raftctl txn' for a condition");
         }
         Bytes bytes = value();
-        if (needsGateway || (invocation.isEtcdctlJson() && !needsOwnApi)) {
-            return GatewayOperation.run(invocation,
-                    new PutKey(key, bytes, lease == null ? 0 : LeaseArgument.id(lease), previous, ignoreValue, ignoreLease));
+        if (keepsPart || (invocation.isEtcdctlJson() && !needsLogPosition)) {
+            return SingleOperation.run(invocation,
+                    new PutKey(key, bytes, lease == null ? 0 : LeaseArgument.id(lease), previous, ignoreValue, ignoreLease),
+                    ValueText.LITERAL);
         }
         Cluster cluster = invocation.cluster();
         WriteResponse written = put(cluster, bytes);

@@ -1,30 +1,27 @@
 package dev.raftd.ctl.command.keys;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.raftd.api.TxnRequest;
-import dev.raftd.api.TxnResponse;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.service.KeyClient;
 import dev.raftd.ctl.client.service.KeyTransaction;
+import dev.raftd.ctl.client.service.KvOperation;
+import dev.raftd.ctl.client.service.TxnAnswer;
 import dev.raftd.ctl.kv.TxnPrompter;
 import dev.raftd.ctl.kv.TxnReader;
+import dev.raftd.ctl.output.Format;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.FileArgument;
 import dev.raftd.ctl.session.Invocation;
 import dev.raftd.ctl.session.Session;
 import dev.raftd.ctl.session.ValueSource;
-import dev.raftd.ctl.view.EtcdctlJson;
-import dev.raftd.ctl.view.KeyResultView.TransactionReport;
 import dev.raftd.ctl.view.KeyResultView;
-import dev.raftd.ctl.view.KeyValueView;
 import dev.raftd.text.InvalidTextException;
 import dev.raftd.text.TextInput;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -85,28 +82,21 @@ public final class TxnCommand implements Callable<Integer> {
         String source = readsInput ? "standard input" : file == null ? "the argument" : file.toString();
         String text = TextInput.decode(bytes, source);
         if (text.stripLeading().startsWith("{")) {
-            return show(new KeyClient(invocation.cluster()).transaction(text.getBytes(StandardCharsets.UTF_8)));
+            try (TxnAnswer answer = new KeyClient(invocation.cluster()).open(text.getBytes(StandardCharsets.UTF_8))) {
+                return show(answer, invocation.isJson() ? Format.JSON : Format.TABLE, List.of());
+            }
         }
         return run(new TxnReader(TextInput.of(new ByteArrayInputStream(bytes), source)).readAll());
     }
 
     private int run(KeyTransaction transaction) throws CommandException, RequestException {
-        Optional<TxnRequest> plain = transaction.plain();
-        if (plain.isPresent() && !invocation.isEtcdctlJson()) {
-            return show(new KeyClient(invocation.cluster()).transaction(plain.get()));
+        try (TxnAnswer answer = new KeyClient(invocation.cluster()).open(transaction, invocation.isEtcdctlJson())) {
+            return show(answer, invocation.format(), answer.succeeded() ? transaction.then() : transaction.otherwise());
         }
-        ObjectNode response = invocation.gateway().run(transaction);
-        TransactionReport report = TransactionReport.of(transaction, response);
-        if (invocation.isEtcdctlJson()) {
-            invocation.showJson(EtcdctlJson.transaction(response));
-        } else {
-            invocation.show(report, (done, out) -> KeyResultView.transaction(transaction, done, invocation.literalValues(), out));
-        }
-        return report.succeeded() ? ExitCode.OK : ExitCode.COMPARE_FAILED;
     }
 
-    private int show(TxnResponse response) {
-        invocation.show(response, KeyValueView::transaction);
-        return response.succeeded() ? ExitCode.OK : ExitCode.COMPARE_FAILED;
+    private int show(TxnAnswer answer, Format format, List<KvOperation> operations) throws RequestException {
+        new KeyResultView(answer, format, invocation.literalValues(), invocation.out()).transaction(operations);
+        return answer.succeeded() ? ExitCode.OK : ExitCode.COMPARE_FAILED;
     }
 }
