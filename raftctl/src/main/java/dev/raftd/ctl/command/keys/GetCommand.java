@@ -123,11 +123,8 @@ public final class GetCommand implements Callable<Integer> {
         boolean isSerializable = parse(() -> KvOperation.isSerializable(consistency)) || serializable;
         // the store lists keys in pages only in their own order
         boolean isSorted = !keyOrder.equals(KeyOrder.BY_KEY) && !keys.isSingleKey() && !count;
-        if (decode != null && (isSorted || invocation.isEtcdctlJson())) {
-            throw CommandException.usage("usage", "--decode reads keys in key order", "remove --sort-by, --order and -w json");
-        }
-        if (at.usesArchive() && (isSorted || invocation.isEtcdctlJson() || (isRange() && prefix == null))) {
-            throw CommandException.usage("usage", "--at reads one key, or a prefix in key order",
+        if ((at.usesArchive() || decode != null) && (isSorted || invocation.isEtcdctlJson() || (isRange() && prefix == null))) {
+            throw CommandException.usage("usage", (at.usesArchive() ? "--at" : "--decode") + " reads one key, or a prefix in key order",
                     "remove END, --from-key, --sort-by, --order and -w json");
         }
         GetKeys get = new GetKeys(keys, at.revision(invocation), limit, isSerializable, detail, keyOrder);
@@ -213,7 +210,7 @@ public final class GetCommand implements Callable<Integer> {
     private int getDecoded(KeyReader reader, long revision) throws CommandException, RequestException {
         DecodedOutput output = new DecodedOutput(invocation, "yaml".equals(decode), forApply);
         try {
-            return isRange() ? output.list(reader, keysMax()) : output.one(reader.key().kv());
+            return prefix != null ? output.list(reader, keysMax()) : output.one(reader.key().kv());
         } catch (RequestException e) {
             throw revision != 0 && !at.usesArchive() && e.is(ErrorCode.REVISION_COMPACTED)
                     ? e.reworded(e.problem().detail(), "use --at instead of --rev to read the archive")
