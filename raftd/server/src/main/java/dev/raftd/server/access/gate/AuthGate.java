@@ -129,7 +129,7 @@ public final class AuthGate {
             AuthState state = view.auth();
             String callerName = caller.user();
             AuthUser user = callerName == null ? null : state.user(callerName);
-            boolean isOwn = user != null && user.roles().contains(name);
+            boolean isOwn = user != null && user.hasRole(name);
             if (isOwn || guard.allows(caller, Action.Administration.READ_USERS, view, reply)) {
                 view.close();
                 AuthRole role = state.role(name);

@@ -8,6 +8,7 @@ import dev.raftd.server.store.kv.AuthState.Header;
 import dev.raftd.server.store.mvcc.View.TableRow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -37,6 +38,8 @@ final class AuthCodec {
     private static final int GRANT_PERMISSION = 19;
     private static final int REVOKE_PERMISSION = 20;
     private static final int LOGIN = 21;
+    /// Most rows and items are far smaller than the default buffer.
+    private static final int BUFFER_BYTES = 128;
 
     interface RowWriter {
         void write(CodedOutputStream out) throws IOException;
@@ -126,14 +129,17 @@ final class AuthCodec {
     }
 
     static Bytes row(AuthUser user) {
-        return encodeRow(out -> {
+        byte[] head = encodeRow(out -> {
             write(out, user.password().bytes());
             out.writeBoolNoTag(user.noPassword());
             out.writeUInt64NoTag(user.passwordRevision());
-            for (String role : user.roles()) {
-                write(out, Bytes.utf8(role));
-            }
-        });
+        }).array();
+        byte[] roles = user.roles().encoded().array();
+        return Bytes.of(ByteBuffer.allocate(head.length + roles.length).put(head).put(roles).array());
+    }
+
+    static Bytes item(String role) {
+        return encodeRow(out -> write(out, Bytes.utf8(role)));
     }
 
     static AuthUser user(TableRow row) {
@@ -146,11 +152,11 @@ final class AuthCodec {
     }
 
     static Bytes row(AuthRole role) {
-        return encodeRow(out -> {
-            for (KeyPermission permission : role.permissions()) {
-                writePermission(out, permission);
-            }
-        });
+        return role.permissions().encoded();
+    }
+
+    static Bytes item(KeyPermission permission) {
+        return encodeRow(out -> writePermission(out, permission));
     }
 
     static AuthRole role(TableRow row) {
@@ -190,7 +196,7 @@ final class AuthCodec {
 
     static Bytes encodeRow(RowWriter writer) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes, BUFFER_BYTES);
         try {
             writer.write(out);
             out.flush();

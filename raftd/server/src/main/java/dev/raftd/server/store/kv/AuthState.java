@@ -3,10 +3,11 @@ package dev.raftd.server.store.kv;
 import dev.raftd.InvariantError;
 import dev.raftd.server.store.kv.AuthRefusal.Reason;
 import dev.raftd.server.store.mvcc.View;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -16,14 +17,17 @@ public final class AuthState {
     public static final String ROOT = "root";
     /// The order of the names' UTF-8 bytes, as in etcd.
     static final Comparator<String> NAME_ORDER = (a, b) -> {
-        int at = Arrays.mismatch(a.toCharArray(), b.toCharArray());
-        return (at < 0 || at == Math.min(a.length(), b.length()))
-                ? Integer.compare(a.length(), b.length())
-                : Integer.compare(a.codePointAt(at), b.codePointAt(at));
+        for (int at = 0; at < Math.min(a.length(), b.length()); at++) {
+            if (a.charAt(at) != b.charAt(at)) {
+                return Integer.compare(a.codePointAt(at), b.codePointAt(at));
+            }
+        }
+        return Integer.compare(a.length(), b.length());
     };
-    public static final AuthState EMPTY = new AuthState(Header.INITIAL, TreePMap.empty(NAME_ORDER), TreePMap.empty(NAME_ORDER));
+    public static final AuthState EMPTY = new AuthState(Header.INITIAL, TreePMap.empty(NAME_ORDER), TreePMap.empty(NAME_ORDER),
+            new Grants(PermissionIndex.EMPTY, PermissionIndex.EMPTY));
     /// Allows nothing.
-    public static final AuthState CLOSED = new AuthState(new Header(true, 1, 0), EMPTY.users, EMPTY.roles);
+    public static final AuthState CLOSED = EMPTY.with(new Header(true, 1, 0));
 
     /// Every change of a store's users, roles or settings gives it a header that it never had before.
     ///
@@ -32,35 +36,49 @@ public final class AuthState {
         static final Header INITIAL = new Header(false, 1, 0);
     }
 
-    /// The union of a user's permissions.
-    private record Grants(KeyRangeSet readable, KeyRangeSet writable) {
-        boolean allow(KeyPermission.Type type, KeyRange keys) {
-            return (type == KeyPermission.Type.WRITE || covers(readable, keys))
-                    && (type == KeyPermission.Type.READ || covers(writable, keys));
+    /// The permissions of all roles.
+    private record Grants(PermissionIndex readable, PermissionIndex writable) {
+        boolean allow(KeyPermission.Type type, Predicate<PermissionIndex> isGranted) {
+            return (type == KeyPermission.Type.WRITE || isGranted.test(readable))
+                    && (type == KeyPermission.Type.READ || isGranted.test(writable));
         }
 
-        boolean allowLease(KeyPermission.Type type, View leases, long lease) {
-            return (type == KeyPermission.Type.WRITE || LeaseTable.allKeysIn(leases, lease, readable))
-                    && (type == KeyPermission.Type.READ || LeaseTable.allKeysIn(leases, lease, writable));
+        /// Skips the permissions that both lists have at their start and at their end.
+        Grants replace(String role, List<KeyPermission> before, List<KeyPermission> after) {
+            int shorter = Math.min(before.size(), after.size());
+            int head = 0;
+            while (head < shorter && Objects.equals(before.get(head), after.get(head))) {
+                head++;
+            }
+            int tail = 0;
+            while (head + tail < shorter && Objects.equals(before.get(before.size() - 1 - tail), after.get(after.size() - 1 - tail))) {
+                tail++;
+            }
+            return change(role, before.subList(head, before.size() - tail), -1).change(role, after.subList(head, after.size() - tail), 1);
         }
 
-        /// An inverted range selects nothing, but its response still shows the store's revision.
-        private static boolean covers(KeyRangeSet granted, KeyRange keys) {
-            return (keys.isSingle() || keys.isEmpty()) ? granted.contains(keys.from()) : granted.visitGaps(keys, _ -> false);
+        private Grants change(String role, List<KeyPermission> permissions, int change) {
+            PermissionIndex read = readable;
+            PermissionIndex write = writable;
+            for (KeyPermission permission : permissions) {
+                KeyRange keys = permission.keys();
+                read = permission.type() == KeyPermission.Type.WRITE ? read : read.change(role, keys, change);
+                write = permission.type() == KeyPermission.Type.READ ? write : write.change(role, keys, change);
+            }
+            return new Grants(read, write);
         }
     }
 
     private final Header header;
     private final TreePMap<String, AuthUser> users;
     private final TreePMap<String, AuthRole> roles;
-    /// Filled on first use, so that a change of a role does not cost time for each of its users. If two threads race, one
-    /// entry is lost and computed again.
-    private volatile TreePMap<String, Grants> grants = TreePMap.empty();
+    private final Grants grants;
 
-    private AuthState(Header header, TreePMap<String, AuthUser> users, TreePMap<String, AuthRole> roles) {
+    private AuthState(Header header, TreePMap<String, AuthUser> users, TreePMap<String, AuthRole> roles, Grants grants) {
         this.header = header;
         this.users = users;
         this.roles = roles;
+        this.grants = grants;
     }
 
     public boolean isEnabled() {
@@ -91,7 +109,7 @@ public final class AuthState {
     /// Whether the user exists and has the role root.
     public boolean isRoot(String name) {
         AuthUser user = users.get(name);
-        return user != null && user.roles().contains(ROOT);
+        return user != null && user.hasRole(ROOT);
     }
 
     /// Whether a login at an auth revision still counts: since then, the user has existed with the same password, and authentication was
@@ -137,12 +155,12 @@ public final class AuthState {
     }
 
     private @Nullable Reason check(Requester.User caller, @Nullable AuthUser user, Requirement requirement, @Nullable View leases) {
-        boolean isRoot = user != null && user.roles().contains(ROOT);
+        boolean isRoot = user != null && user.hasRole(ROOT);
         return switch (requirement) {
             case Requirement.AnyIdentity _ -> null;
             case Requirement.RootRole _ -> isRoot ? null : user == null ? Reason.USER_NOT_FOUND : Reason.PERMISSION_DENIED;
             case Requirement.Keys(KeyPermission.Type type, KeyRange keys) ->
-                checkKeys(caller, isRoot || (user != null && grantsOf(user).allow(type, keys)));
+                checkKeys(caller, isRoot || (user != null && grants.allow(type, granted -> granted.covers(user, keys))));
             case Requirement.LeaseKeys(KeyPermission.Type type, long lease) -> {
                 if (leases == null) {
                     throw new InvariantError("the keys of lease " + Long.toHexString(lease) + " cannot be checked without a view");
@@ -150,7 +168,8 @@ public final class AuthState {
                 // as in etcd, the auth revision matters only if there is a key to check
                 yield isRoot || !LeaseTable.hasKeys(leases, lease)
                         ? null
-                        : checkKeys(caller, user != null && grantsOf(user).allowLease(type, leases, lease));
+                        : checkKeys(caller,
+                                user != null && grants.allow(type, granted -> LeaseTable.allKeysIn(leases, lease, granted, user)));
             }
         };
     }
@@ -162,47 +181,26 @@ public final class AuthState {
         return isAllowed ? null : Reason.PERMISSION_DENIED;
     }
 
-    private Grants grantsOf(AuthUser user) {
-        TreePMap<String, Grants> known = grants;
-        Grants merged = known.get(user.name());
-        if (merged == null) {
-            merged = merge(user);
-            grants = known.plus(user.name(), merged);
-        }
-        return merged;
-    }
-
-    private Grants merge(AuthUser user) {
-        Grants merged = new Grants(new KeyRangeSet(), new KeyRangeSet());
-        for (String name : user.roles()) {
-            AuthRole role = roles.get(name);
-            for (KeyPermission permission : role == null ? List.<KeyPermission>of() : role.permissions()) {
-                if (permission.type() != KeyPermission.Type.WRITE) {
-                    merged.readable.add(permission.keys());
-                }
-                if (permission.type() != KeyPermission.Type.READ) {
-                    merged.writable.add(permission.keys());
-                }
-            }
-        }
-        return merged;
-    }
-
     Header header() {
         return header;
     }
 
     AuthState with(Header next) {
-        return new AuthState(next, users, roles);
+        return new AuthState(next, users, roles, grants);
     }
 
     /// @param user null to remove the user
     AuthState withUser(String name, @Nullable AuthUser user) {
-        return new AuthState(header, user == null ? users.minus(name) : users.plus(name, user), roles);
+        return new AuthState(header, user == null ? users.minus(name) : users.plus(name, user), roles, grants);
     }
 
     /// @param role null to remove the role
     AuthState withRole(String name, @Nullable AuthRole role) {
-        return new AuthState(header, users, role == null ? roles.minus(name) : roles.plus(name, role));
+        return new AuthState(header, users, role == null ? roles.minus(name) : roles.plus(name, role),
+                grants.replace(name, permissionsOf(roles.get(name)), permissionsOf(role)));
+    }
+
+    private static List<KeyPermission> permissionsOf(@Nullable AuthRole role) {
+        return role == null ? List.of() : role.permissions();
     }
 }

@@ -5,7 +5,6 @@ import dev.raftd.server.store.kv.AuthRefusal.Reason;
 import dev.raftd.server.store.kv.AuthState.Header;
 import dev.raftd.server.store.mvcc.SystemTable;
 import dev.raftd.server.store.mvcc.View;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -157,12 +156,10 @@ final class AuthTable {
         if (!grant.role().equals(AuthState.ROOT) && state.role(grant.role()) == null) {
             return new AuthRefusal(Reason.ROLE_NOT_FOUND, grant.role());
         }
-        if (user.roles().contains(grant.role())) {
+        if (user.hasRole(grant.role())) {
             return null;
         }
-        List<String> roles = new ArrayList<>(user.roles());
-        roles.add(grant.role());
-        setUser(user.name(), user.withRoles(roles));
+        setUser(user.name(), user.withRole(grant.role()));
         return changed();
     }
 
@@ -174,7 +171,7 @@ final class AuthTable {
         if (user == null) {
             return new AuthRefusal(Reason.USER_NOT_FOUND, revoke.user());
         }
-        if (!user.roles().contains(revoke.role())) {
+        if (!user.hasRole(revoke.role())) {
             return new AuthRefusal(Reason.ROLE_NOT_GRANTED, revoke.role());
         }
         setUser(user.name(), user.withoutRole(revoke.role()));
@@ -195,7 +192,7 @@ final class AuthTable {
         }
         setRole(name, null);
         for (AuthUser user : state.users().values()) {
-            if (user.roles().contains(name)) {
+            if (user.hasRole(name)) {
                 setUser(user.name(), user.withoutRole(name));
             }
         }
@@ -210,11 +207,7 @@ final class AuthTable {
         if (role == null) {
             return new AuthRefusal(Reason.ROLE_NOT_FOUND, name);
         }
-        List<KeyPermission> permissions = new ArrayList<>(role.permissions());
-        // a role from etcd can have the same range twice
-        permissions.replaceAll(old -> old.hasRange(granted.key(), granted.rangeEnd()) ? granted : old);
-        permissions.add(granted);
-        setRole(name, new AuthRole(name, permissions.stream().distinct().toList()));
+        setRole(name, role.with(granted));
         return changed();
     }
 
@@ -223,11 +216,11 @@ final class AuthTable {
         if (role == null) {
             return new AuthRefusal(Reason.ROLE_NOT_FOUND, revoke.role());
         }
-        List<KeyPermission> kept = role.permissions().stream().filter(old -> !old.hasRange(revoke.key(), revoke.rangeEnd())).toList();
-        if (kept.size() == role.permissions().size()) {
+        AuthRole reduced = role.without(revoke.key(), revoke.rangeEnd());
+        if (reduced.permissions().size() == role.permissions().size()) {
             return new AuthRefusal(Reason.PERMISSION_NOT_GRANTED, role.name());
         }
-        setRole(role.name(), new AuthRole(role.name(), kept));
+        setRole(role.name(), reduced);
         return changed();
     }
 

@@ -81,11 +81,11 @@ final class LeaseTable {
         return firstKey(view, lease, Bytes.EMPTY) != null;
     }
 
-    /// Whether every key of the lease is in the set. Reads at most one key for each range of the set, and one more.
-    static boolean allKeysIn(View view, long lease, KeyRangeSet set) {
+    /// Whether every key of the lease is in one of the user's ranges. Reads at most one key for each of these ranges, and one more.
+    static boolean allKeysIn(View view, long lease, PermissionIndex granted, AuthUser user) {
         Bytes key = firstKey(view, lease, Bytes.EMPTY);
         while (key != null) {
-            KeyRange range = set.containing(key);
+            KeyRange range = granted.containing(user, key);
             if (range == null) {
                 return false;
             }
