@@ -217,10 +217,28 @@ const checks = {
         await saveScreenshot(page, 'journey');
     },
 
+    'finds a write by its revision': async () => {
+        const url = [...urls.values()][0];
+        const index = await put(url, 1);
+        const {kv} = await (await fetch(`${url}/v1/kv/key-1`)).json();
+        const page = await openRaft(url);
+        await page.locator('#revision').fill('999999');
+        await page.locator('#revision-form button').click();
+        await page.locator('#journey-summary').filter({hasText: 'has not reached revision 999999'}).waitFor();
+        await page.goto(`${url}/#keys/key-1`);
+        await page.getByRole('link', {name: `Journey of revision ${kv.modRevision}`, exact: true}).waitFor();
+        await saveScreenshot(page, 'revision-link');
+        await page.getByRole('link', {name: `Journey of revision ${kv.modRevision}`, exact: true}).click();
+        await journeyShown(page, index);
+        assert.match(await page.locator('#journey-summary').textContent(), new RegExp(`^Revision ${kv.modRevision} is entry ${index}\\.`));
+        await saveScreenshot(page, 'revision');
+        await page.context().close();
+    },
+
     'works with the keyboard, with visible focus': async () => {
         const page = await openRaft([...urls.values()][0]);
         const focused = [];
-        for (let i = 0; i < 15; i++) {
+        for (let i = 0; i < 17; i++) {
             await page.keyboard.press('Tab');
             focused.push(await page.evaluate(() => {
                 const element = document.activeElement;
@@ -231,7 +249,7 @@ const checks = {
         }
         assert.deepEqual(focused.map(s => s.name),
             ['skip', 'overview-tab', 'keys-tab', 'raft-tab', 'theme', 'pause', 'animation', 'summary', 'summary', 'summary', 'gridcell', 'index',
-                'submit', 'event-list', 'message-list']);
+                'submit', 'revision', 'submit', 'event-list', 'message-list']);
         assert.ok(focused.every(s => s.outlined), JSON.stringify(focused));
         await page.locator('#grid [tabindex="0"]').focus();
         const label = () => page.evaluate(() => document.activeElement.getAttribute('aria-label'));

@@ -10,4 +10,9 @@ public record ReadyResponse(List<ReadyTrace> readys) {
     /// @param time when the core returned it, ISO-8601 with offset Z
     /// @param text several lines, each terminated by a line feed
     public record ReadyTrace(long node, long seq, String time, String text) {}
+
+    /// The Readys in which a member stores, sends, commits or applies one entry, oldest first.
+    ///
+    /// @param complete whether the member has appended the entry since it started, and still has all Readys since then
+    public record EntryReadys(List<ReadyTrace> readys, boolean complete) {}
 }

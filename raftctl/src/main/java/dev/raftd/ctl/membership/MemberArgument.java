@@ -2,8 +2,10 @@ package dev.raftd.ctl.membership;
 
 import dev.raftd.MemberIds;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Evidence;
 import dev.raftd.api.Member;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.service.MemberClient;
 import dev.raftd.ctl.client.service.MemberNames;
@@ -12,7 +14,9 @@ import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
 import dev.raftd.ctl.session.Pauses;
 import dev.raftd.ctl.survey.ClusterSurvey;
+import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.ClusterEvidence;
+import dev.raftd.why.SeparateClusters;
 import dev.raftd.why.Why;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -39,6 +43,31 @@ public record MemberArgument(String text, long id) {
                 return new MemberArgument(text, 0);
             }
         }
+    }
+
+    /// A member that has answered at its own endpoint.
+    public record LocatedMember(long id, Endpoint endpoint, List<Member> members) {}
+
+    /// Finds the endpoint at which the member answers.
+    public LocatedMember locate(Invocation invocation) throws CommandException, RequestException {
+        long wanted = resolve(invocation);
+        ClusterSurvey survey = new ClusterSurvey(invocation.cluster(), 0);
+        ClusterEvidence all = survey.collect();
+        String clusterId = SeparateClusters.of(all).getFirst().clusterId();
+        for (Evidence evidence : all.evidence()) {
+            Endpoint endpoint = survey.endpointOf(evidence);
+            if (evidence.id() == wanted && endpoint != null && evidence.clusterId().equals(clusterId)) {
+                return new LocatedMember(wanted, endpoint, evidence.members());
+            }
+        }
+        for (SilentMember silent : all.silent()) {
+            if (silent.id() == wanted) {
+                String fault = silent.how() == SilentMember.FailureKind.NOT_ASKED ? " at " + silent.url() + " was " : " does not answer: ";
+                throw new CommandException(ExitCode.UNREACHABLE, "unreachable", "member " + text + fault + silent.detail(),
+                        "choose another member, or run 'raftctl why'");
+            }
+        }
+        throw notFound(all.evidence().getFirst().members());
     }
 
     public long resolve(Invocation invocation) throws CommandException, RequestException {

@@ -10,7 +10,15 @@ public final class Pauses implements AutoCloseable {
     private final Registration registration;
 
     public Pauses(Session session) {
-        registration = session.interrupts().on(interrupted::countDown);
+        this(session, () -> {});
+    }
+
+    /// @param onInterrupt ends what the command waits for between two pauses
+    public Pauses(Session session, Runnable onInterrupt) {
+        registration = session.interrupts().on(() -> {
+            interrupted.countDown();
+            onInterrupt.run();
+        });
     }
 
     /// Returns false after Ctrl-C.

@@ -5,13 +5,13 @@ import dev.raftd.api.Evidence;
 import dev.raftd.api.Member;
 import dev.raftd.api.StateName;
 import dev.raftd.api.StatusResponse;
-import dev.raftd.why.ClusterEvidence;
 import dev.raftd.why.ClusterEvidence.SilentMember.FailureKind;
+import dev.raftd.why.ClusterEvidence;
 import dev.raftd.why.Margin;
 import dev.raftd.why.MarginReport;
 import dev.raftd.why.ReportedLeader;
-import dev.raftd.why.SeparateClusters;
 import dev.raftd.why.SeparateClusters.AnsweringCluster;
+import dev.raftd.why.SeparateClusters;
 import dev.raftd.why.Why;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +66,14 @@ public record ClusterStatus(List<StatusResponse> members, List<UnreachableMember
         return new ClusterStatus(members, List.copyOf(unreachable), busy,
                 pendingRoles.stream().filter(m -> m.pendingRole() != null).toList(), Why.reportedLeader(survey).orElse(null), clusters,
                 margin.report().orElse(null), margin.drained());
+    }
+
+    /// Leaves out the other members, and keeps what describes the whole cluster.
+    public ClusterStatus only(long id) {
+        return new ClusterStatus(members.stream().filter(m -> m.self().id() == id).toList(),
+                unreachable.stream().filter(m -> m.id() == id).toList(), busy.stream().filter(m -> m.id() == id).toList(),
+                pendingRoles.stream().filter(m -> m.id() == id).toList(), reportedLeader, clusters, margin,
+                drained.stream().filter(m -> m == id).collect(Collectors.toCollection(TreeSet::new)));
     }
 
     /// The members without a status. The leader's may have come through a follower.

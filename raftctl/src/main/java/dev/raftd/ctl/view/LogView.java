@@ -15,15 +15,19 @@ public final class LogView {
 
     private final TextTable table = new TextTable("INDEX", "TERM", "TYPE", "SIZE", "STATE", "DURABLE", "TEXT").wrapLastColumn();
     private final LineOutput out;
+    private final int textCharactersMax;
 
-    private LogView(LineOutput out) {
+    private LogView(LineOutput out, int textCharactersMax) {
         this.out = out;
+        this.textCharactersMax = textCharactersMax;
     }
 
     /// Prints the positions of the log.
-    public static LogView begin(LogResponse answer, LineOutput out) {
+    ///
+    /// @param shortens whether a screen gets only the beginning of a long text
+    public static LogView begin(LogResponse answer, LineOutput out, boolean shortens) {
         out.message(Style.HEADING, MemberIds.member(answer.node()) + "  " + ViewText.logPositions(answer.log()));
-        return new LogView(out);
+        return new LogView(out, shortens && out.isScreen() ? TEXT_CHARACTERS_MAX : Integer.MAX_VALUE);
     }
 
     /// Prints the next page.
@@ -32,7 +36,7 @@ public final class LogView {
             // A majority can commit an entry before this member has written it, so the state does not imply durability.
             String state = entry.applied() ? "applied" : entry.committed() ? "committed" : entry.place();
             table.row(entry.index(), entry.term(), entry.type(), entry.sizeBytes(), state,
-                    ViewText.yesOrNo(entry.place().equals("stable")), Printable.cut(entry.text(), TEXT_CHARACTERS_MAX));
+                    ViewText.yesOrNo(entry.place().equals("stable")), Printable.cut(entry.text(), textCharactersMax));
         }
         table.printPage(out);
     }

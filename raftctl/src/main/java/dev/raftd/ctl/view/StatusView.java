@@ -31,14 +31,39 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// All members in one table, followed by the leader's view of each peer.
 public final class StatusView {
     private StatusView() {}
 
     public static void print(ClusterStatus status, LineOutput out) {
-        separateClusters(status.clusters(), out);
         StatusResponse leader = status.leader().orElse(null);
+        members(status, leader, out);
+        MembersView.margin(status.margin(), out);
+        processes(status.members(), out);
+        store(status, out);
+        CopyView.line(status, out);
+        BackupStatusView.print(status.members(), leader, out);
+        FormatLevelView.print(status.members(), out);
+        leadership(status, _ -> true, out);
+    }
+
+    /// Prints one member, and the leader's view of it. For the leader itself, that is its view of all peers.
+    public static void printMember(ClusterStatus status, long id, LineOutput out) {
+        StatusResponse leader = status.leader().orElse(null);
+        ClusterStatus own = status.only(id);
+        members(own, leader, out);
+        if (!own.members().isEmpty()) {
+            processes(own.members(), out);
+            store(own, out);
+        }
+        leadership(status, peer -> peer == id || (leader != null && leader.self().id() == id), out);
+    }
+
+    private static void members(ClusterStatus status, @Nullable StatusResponse leader, LineOutput out) {
+        separateClusters(status.clusters(), out);
         TextTable table = new TextTable("ID", "ROLE", "TERM", "LEAD", "FIRST", "SNAPSHOT", "STABLE", "UNSTABLE", "COMMITTED", "APPLIED",
                 "LAG")
                 .optional("FIRST", "SNAPSHOT", "UNSTABLE", "STABLE");
@@ -73,19 +98,17 @@ public final class StatusView {
         alarms(status, out);
         MembersView.pendingRoles(status.pendingRoles(), out);
         MembersView.drained(status.drained(), out);
-        MembersView.margin(status.margin(), out);
-        processes(status.members(), out);
-        store(status, out);
-        CopyView.line(status, out);
-        BackupStatusView.print(status.members(), leader, out);
-        FormatLevelView.print(status.members(), out);
+    }
+
+    private static void leadership(ClusterStatus status, LongPredicate isShown, LineOutput out) {
+        StatusResponse leader = status.leader().orElse(null);
         if (status.reportedLeader() != null) {
             out.line("");
             out.message(Style.BAD, Printable.line(status.reportedLeader().sentence() + nextStep(status, status.reportedLeader().id())));
         } else if (leader == null) {
             noLeader(status, out);
         } else {
-            peers(leader, out);
+            peers(leader, isShown, out);
         }
     }
 
@@ -200,7 +223,7 @@ public final class StatusView {
         return member.config().learners().contains(member.self().id()) ? role + " (learner)" : role;
     }
 
-    private static void peers(StatusResponse leader, LineOutput out) {
+    private static void peers(StatusResponse leader, LongPredicate isShown, LineOutput out) {
         LastCommit commit = leader.activity().lastCommit();
         if (commit != null) {
             out.message("last commit: entry " + commit.index() + ", " + String.format(Locale.ROOT, "%.1f ms", commit.nanos() / 1e6)
@@ -214,7 +237,7 @@ public final class StatusView {
                 + "; its view of the peers:");
         TextTable table = new TextTable("ID", "STATE", "MATCH", "NEXT", "INFLIGHT", "PAUSED", "SNAPSHOT", "ACTIVE", "LEARNER")
                 .optional("SNAPSHOT", "PAUSED", "LEARNER");
-        for (PeerStatus peer : leader.peers()) {
+        for (PeerStatus peer : leader.peers().stream().filter(each -> isShown.test(each.id())).toList()) {
             table.row(Long.toUnsignedString(peer.id()), peer.state(), peer.match(), peer.next(),
                     peer.inflights() + (peer.inflightsFull() ? "[full]" : ""), ViewText.yesOrNo(peer.paused()),
                     peer.pendingSnapshot() == 0 ? "-" : (Object) peer.pendingSnapshot(), ViewText.yesOrNo(peer.recentActive()),

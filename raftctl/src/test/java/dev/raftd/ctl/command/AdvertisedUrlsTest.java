@@ -60,6 +60,7 @@ final class AdvertisedUrlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"status", "why", "log --all", "bundle FILE", "endpoint status --cluster", "endpoint health --cluster",
+            "status 2", "log --member 2", "log --follow --member 2", "ready --member 2", "ready --entry 5",
             "connect 2\nget k\nlog\nuser passwd a --new-user-password s3cret"})
     void anUnprovenUrlGetsNeitherPasswordNorToken(String lines, @TempDir Path dir) {
         imitateMember();

@@ -136,7 +136,7 @@ class FailuresTest {
             "put k v --file f|pass the input either as an argument or with --file; see --help",
             "ls --limit 0|--limit must be 1 or more; see 'raftctl ls --help'",
             "ls --limit x|--limit: 'x' is not a number; see 'raftctl ls --help'",
-            "journey|one of these is required: INDEX, --key=KEY, --last; see 'raftctl journey --help'",
+            "journey|one of these is required: INDEX, --revision=REVISION, --key=KEY, --last; see 'raftctl journey --help'",
             "journey 8 --last|only one of these is allowed: INDEX, --last; see 'raftctl journey --help'",
             "transfer 0|ID: '0' is not a member id; ids are positive integers; see 'raftctl"
                     + " transfer --help'",

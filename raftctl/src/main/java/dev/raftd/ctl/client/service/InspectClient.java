@@ -5,6 +5,7 @@ import dev.raftd.api.Journey;
 import dev.raftd.api.LogResponse;
 import dev.raftd.api.OverwrittenResponse;
 import dev.raftd.api.Paths;
+import dev.raftd.api.ReadyResponse.EntryReadys;
 import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.api.ReadyResponse;
 import dev.raftd.api.StatusResponse;
@@ -62,6 +63,16 @@ public final class InspectClient {
             target.parameter("last", true);
         }
         return cluster.send(ApiRequest.read(target.toString(), Journey.class));
+    }
+
+    /// Fetches the journey of the entry that created the revision.
+    public Journey journeyOfRevision(long revision) throws RequestException {
+        RequestTarget target = new RequestTarget(Paths.JOURNEY_CLUSTER).parameter("revision", revision);
+        return cluster.send(ApiRequest.read(target.toString(), Journey.class));
+    }
+
+    public EntryReadys readysOf(long index) throws RequestException {
+        return cluster.send(ApiRequest.read(new RequestTarget(Paths.READY).parameter("entry", index).toString(), EntryReadys.class));
     }
 
     public ReadyResponse readys(int last) throws RequestException {

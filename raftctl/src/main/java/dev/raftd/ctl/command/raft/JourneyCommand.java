@@ -38,6 +38,9 @@ public final class JourneyCommand implements Callable<Integer> {
         @Parameters(index = "0", paramLabel = "INDEX", description = "Index of the entry.")
         private @Nullable Long index;
 
+        @Option(names = "--revision", paramLabel = "REVISION", description = "Show the write that created this revision.")
+        private @Nullable Long revision;
+
         @Option(names = "--key", paramLabel = "KEY", converter = KeyConverter.class, description = "Show the newest write of this key.")
         private @Nullable Bytes key;
 
@@ -57,16 +60,23 @@ public final class JourneyCommand implements Callable<Integer> {
         if (choice.index != null && choice.index < 1) {
             throw CommandException.usage("usage", "INDEX must be 1 or more", "find an index with 'raftctl log'");
         }
-        Cluster cluster = invocation.cluster();
-        Journey journey = choice.index == null
-                ? new InspectClient(cluster).journey(null, choice.key)
-                : withOverwritten(cluster, choice.index);
+        if (choice.revision != null && choice.revision < 1) {
+            throw CommandException.usage("usage", "--revision must be 1 or more", "find a revision with 'raftctl history KEY'");
+        }
+        Journey journey = fetch(invocation.cluster());
         if (mermaid) {
             JourneyDiagram.print(journey, invocation.out());
         } else {
             JourneySurvey.show(invocation, journey);
         }
         return ExitCode.OK;
+    }
+
+    private Journey fetch(Cluster cluster) throws RequestException {
+        if (choice.revision != null) {
+            return new InspectClient(cluster).journeyOfRevision(choice.revision);
+        }
+        return choice.index == null ? new InspectClient(cluster).journey(null, choice.key) : withOverwritten(cluster, choice.index);
     }
 
     /// A member records only the latest entry at an index.

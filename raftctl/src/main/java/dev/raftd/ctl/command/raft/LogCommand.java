@@ -1,5 +1,6 @@
 package dev.raftd.ctl.command.raft;
 
+import dev.raftd.MemberIds;
 import dev.raftd.api.LogResponse;
 import dev.raftd.api.OverwrittenResponse.OverwrittenRange;
 import dev.raftd.api.StatusResponse.RaftLogStatus;
@@ -12,6 +13,7 @@ import dev.raftd.ctl.output.Style;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
+import dev.raftd.ctl.survey.LogFollower;
 import dev.raftd.ctl.survey.LogPages;
 import dev.raftd.ctl.survey.LogSurvey;
 import dev.raftd.ctl.survey.OverwrittenSurvey;
@@ -21,14 +23,23 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-@Command(name = "log", description = {"Shows the connected member's log entries and whether they are durable, committed and applied.",
-        "Without --from, shows the last entries."})
+@Command(name = "log", description = {"Shows a member's log entries and whether they are durable, committed and applied.",
+        "Without INDEX or --from, shows the last entries.",
+        "With --follow, shows each entry when it is committed, until Ctrl-C; with -o json, one object per line."})
 public final class LogCommand implements Callable<Integer> {
     private static final int DEFAULT_LIMIT = 20;
 
     private final Invocation invocation;
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "INDEX", description = "Show only this entry.")
+    private @Nullable Long index;
+
+    @Mixin
+    private MemberOption member = new MemberOption();
 
     @Option(names = "--from", paramLabel = "INDEX", description = "First index to show.")
     private @Nullable Long from;
@@ -43,19 +54,27 @@ public final class LogCommand implements Callable<Integer> {
     @Option(names = "--all", description = "Show the logs of all members side by side, and mark where they differ.")
     private boolean all;
 
+    @Option(names = "--follow", description = "Keep printing entries as they are committed.")
+    private boolean follow;
+
     public LogCommand(Invocation invocation) {
         this.invocation = invocation;
     }
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        if (limit != null && limit < 1) {
-            throw CommandException.usage("usage", "--limit must be 1 or more", "see 'raftctl log --help'");
+        checkOptions();
+        if (index != null) {
+            from = index;
+            to = index;
         }
         if (all) {
             return new LogSurvey(from, to, limit).show(invocation);
         }
-        Cluster cluster = invocation.member();
+        Cluster cluster = member.cluster(invocation);
+        if (follow) {
+            return new LogFollower(invocation, cluster).follow(from, limit != null ? limit : DEFAULT_LIMIT);
+        }
         LogPages pages = from != null
                 ? new LogPages(cluster, from, to, limit)
                 : lastEntries(cluster, limit != null ? limit : DEFAULT_LIMIT);
@@ -69,19 +88,47 @@ public final class LogCommand implements Callable<Integer> {
                 LogResponse last = new LogResponse(envelope.node(), envelope.log(), List.of(), pages.next());
                 json.end(new OverwrittenSurvey.WithOverwritten<>(last, overwritten(cluster, first, pages)));
             }
-            return status(envelope.log());
+            return status(envelope);
         }
-        LogView view = LogView.begin(envelope, invocation.named(invocation.out()));
+        LogView view = LogView.begin(envelope, invocation.named(invocation.out()), index == null);
         do {
             view.print(pages.page().entries());
         } while (!invocation.out().isBroken() && pages.advance());
         // not on standard output, where programs read the table
         LineOutput notes = invocation.named(invocation.session().err());
         OverwrittenSurvey.print(overwritten(cluster, first, pages), notes);
-        return status(envelope.log());
+        return status(envelope);
     }
 
-    private int status(RaftLogStatus log) throws CommandException {
+    private void checkOptions() throws CommandException {
+        if (limit != null && limit < 1) {
+            throw usage("--limit must be 1 or more");
+        }
+        if (index != null && index < 1) {
+            throw usage("INDEX must be 1 or more");
+        }
+        if (index != null && (from != null || to != null || limit != null || follow)) {
+            throw usage("INDEX cannot be combined with --from, --to, --limit or --follow");
+        }
+        if (all && (follow || member.argument() != null)) {
+            throw usage("--all cannot be combined with --follow or --member");
+        }
+        if (follow && (to != null || (from != null && limit != null))) {
+            throw usage("--follow has no end, so it takes no --to, and no --limit with --from");
+        }
+    }
+
+    private static CommandException usage(String sentence) {
+        return CommandException.usage("usage", sentence, "see 'raftctl log --help'");
+    }
+
+    private int status(LogResponse answer) throws CommandException {
+        RaftLogStatus log = answer.log();
+        if (index != null && index > log.lastIndex()) {
+            throw new CommandException(ExitCode.NOT_FOUND, "not_found",
+                    "the log of " + MemberIds.member(answer.node()) + " ends at index " + log.lastIndex() + ", before " + index,
+                    "'raftctl log --all' shows the logs of all members");
+        }
         String start = "the log begins at index " + log.firstIndex() + "; a snapshot has replaced the earlier entries";
         if ((from != null && from > 1 && from < log.firstIndex()) || (to != null && to > 0 && to < log.firstIndex())) {
             throw CommandException.incomplete(start, "'raftctl history KEY' may still have their changes");

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.command.raft;
 
+import dev.raftd.MemberIds;
 import dev.raftd.api.Problem;
 import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.api.ReadyResponse;
@@ -7,19 +8,22 @@ import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.JsonLines;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.service.InspectClient;
+import dev.raftd.ctl.membership.MemberArgument;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
 import dev.raftd.ctl.shell.Interrupts.Registration;
+import dev.raftd.ctl.survey.ReadySurvey;
 import dev.raftd.ctl.view.ReadyView;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "ready", description = {"Shows the latest Readys from the connected member's Raft core, in etcd's text format.",
+@Command(name = "ready", description = {"Shows the latest Readys from a member's Raft core, in etcd's text format.",
         "A Ready is a batch of work that the core produces: entries to store, messages to send and entries to apply.",
         "With --follow, also shows each new one until Ctrl-C; with -o json, one object per line.",
         "If the member has dropped Readys that were asked for, reports that and exits with status 8.",
@@ -31,6 +35,13 @@ public final class ReadyCommand implements Callable<Integer> {
 
     private final Invocation invocation;
     private int status;
+
+    @Mixin
+    private MemberOption member = new MemberOption();
+
+    @Option(names = "--entry", paramLabel = "INDEX", //
+            description = "Show the Readys that store, send, commit or apply this entry, on all members or on --member.")
+    private @Nullable Long entry;
 
     @Option(names = "--last", paramLabel = "N", description = "Number of past Readys to show (default: 10, or none with --follow).")
     private @Nullable Integer last;
@@ -52,12 +63,39 @@ public final class ReadyCommand implements Callable<Integer> {
             throw CommandException.usage("usage", "--last must be " + min + " or more", "see 'raftctl ready --help'");
         }
         status = ExitCode.OK;
-        Cluster cluster = invocation.member();
+        if (entry != null) {
+            return showEntry(entry);
+        }
+        Cluster cluster = member.cluster(invocation);
         if (follow) {
             return follow(cluster);
         }
         invocation.show(fetchLast(cluster, last == null ? DEFAULT_LAST : last),
                 (answer, out) -> answer.readys().forEach(trace -> print(trace, out)));
+        return status;
+    }
+
+    private int showEntry(long index) throws CommandException, RequestException {
+        if (index < 1) {
+            throw CommandException.usage("usage", "--entry must be 1 or more", "find an index with 'raftctl log'");
+        }
+        if (follow || last != null) {
+            throw CommandException.usage("usage", "--entry cannot be combined with --last or --follow", "see 'raftctl ready --help'");
+        }
+        MemberArgument chosen = member.argument();
+        long only = chosen == null ? 0 : chosen.locate(invocation).id();
+        ReadySurvey survey = ReadySurvey.collect(invocation.cluster(), index, id -> only == 0 || id == only);
+        if (survey.readys().isEmpty() && survey.dropped().isEmpty() && survey.unread().isEmpty()) {
+            throw new CommandException(ExitCode.NOT_FOUND, "not_found",
+                    "entry " + index + " is not in the log of " + (only == 0 ? "any member" : MemberIds.member(only)),
+                    "find an index with 'raftctl log --all'");
+        }
+        invocation.showNamed(new ReadyResponse(survey.readys()), (answer, out) -> answer.readys().forEach(trace -> print(trace, out)));
+        if (!survey.dropped().isEmpty()) {
+            reportMissing("not all Readys of entry " + index + " are still kept on " + MemberIds.members(survey.dropped()),
+                    "use 'raftctl journey " + index + "', or 'raftctl record save' and 'raftctl replay'");
+        }
+        survey.unreadSentences().forEach(sentence -> reportMissing(sentence, "run 'raftctl why' for the reason"));
         return status;
     }
 

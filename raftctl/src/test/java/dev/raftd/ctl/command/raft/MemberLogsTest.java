@@ -6,19 +6,24 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.LogResponse.LogEntry;
 import dev.raftd.api.LogResponse;
 import dev.raftd.api.Member;
+import dev.raftd.api.ReadyResponse.EntryReadys;
+import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.api.StatusResponse.RaftLogStatus;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.ctl.client.FakeMember;
 import dev.raftd.ctl.client.Samples;
 import dev.raftd.ctl.command.Ctl.Run;
 import dev.raftd.ctl.command.Ctl;
+import dev.raftd.ctl.session.ExitCode;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// `connect` and `log --all`. Member 2 lags, and has entries of another term. Member 3 is down.
+/// The commands that choose a member, or ask all members. Member 2 lags, and has entries of another term. Member 3 is down.
 class MemberLogsTest {
     private final FakeMember one = new FakeMember();
     private final FakeMember two = new FakeMember();
@@ -59,6 +64,68 @@ class MemberLogsTest {
         assertThat(Ctl.at(one.url()).run("log", "--all").err()).contains("the log of member 3 is left out");
         assertThat(Ctl.at(one.url()).run("log", "--all").out()).contains(" t~ being stored\ndiffers: ");
         assertThat(Ctl.at(one.url()).onScreen().run("log", "--all").out()).contains(" t~ being stored\n         t  stored on this member");
+    }
+
+    @Test
+    void statusShowsOneMemberAndTheLeadersViewOfIt() {
+        Run run = Ctl.at(one.url()).run("status", "2");
+        assertThat(run.out()).contains("\n2   Follower ", "member 1 leads").doesNotContain("\n1 ", "\n3 ", "member 3");
+        assertThat(Ctl.at(one.url()).run("status", "leader").out()).contains("\n1   Leader ").doesNotContain("Follower");
+        assertThat(Ctl.at(one.url()).run("status", "3").out()).contains("\n3   unreachable ");
+        assertThat(Ctl.at(one.url()).run("status", "2", "-o", "json").out()).containsOnlyOnce("\"uptimeMillis\"")
+                .contains("\"unreachable\":[]");
+        assertThat(Ctl.at(one.url()).run("status", "9").status()).isEqualTo(ExitCode.NOT_FOUND);
+    }
+
+    @Test
+    void logAndReadyAskOnlyTheChosenMember() {
+        one.on("GET /v1/log", log(leader, 19, 19, 2));
+        two.on("GET /v1/log?from=19&to=19", log(lagging, 19, 19, 2)).hangUp("GET /v1/ready?last=10");
+        assertThat(Ctl.at(one.url()).run("log", "19", "--member", "2").out()).startsWith("member 2 ").hasLineCount(3);
+        assertThat(Ctl.at(two.url()).run("log", "19", "--member", "leader").out()).startsWith("member 1 ");
+        assertThat(Ctl.at(one.url()).run("ready", "--member", "2").err()).contains("no endpoint answered: " + two.url());
+        assertThat(Ctl.at(one.url()).run("log", "--member", "3").err()).contains("member 3 does not answer");
+        assertThat(Ctl.at(one.url()).run("ready", "--member", "9").err()).contains("use one of 1, 2, 3");
+    }
+
+    @Test
+    void anEntryOutsideTheLogIsAFailure() {
+        one.on("GET /v1/log", log(leader, 1, 0, 2));
+        assertThat(Ctl.at(one.url()).run("log", "500").status()).isEqualTo(ExitCode.NOT_FOUND);
+        assertThat(Ctl.at(one.url()).run("log", "1").status()).isEqualTo(ExitCode.INCOMPLETE);
+    }
+
+    @Test
+    void onlyAListOnAScreenShortensTheText() {
+        String text = "put " + "x ".repeat(100) + "end";
+        one.on("GET /v1/log",
+                new LogResponse(1, leader.log(), List.of(new LogEntry(19, 2, "EntryNormal", 1, text, "stable", true, true)), null));
+        assertThat(Ctl.at(one.url()).run("log", "--from", "19", "--to", "19").out()).contains(text);
+        assertThat(Ctl.at(one.url()).onScreen().run("log", "--from", "19", "--to", "19").out()).endsWith("…\n");
+        assertThat(Ctl.at(one.url()).onScreen().run("log", "19").out()).endsWith("end\n");
+    }
+
+    @Test
+    void readysOfAnEntryComeFromAllMembersAndMissingOnesAreReported() {
+        one.on("GET /v1/ready?entry=90", new EntryReadys(List.of(new ReadyTrace(1, 7, "T", "a\n")), true));
+        two.on("GET /v1/ready?entry=90", new EntryReadys(List.of(new ReadyTrace(2, 4, "T", "b\n")), false));
+        Run run = Ctl.at(two.url()).run("ready", "--entry", "90");
+        assertThat(run.out()).isEqualTo("member 1  ready #7  T\na\nmember 2  ready #4  T\nb\n");
+        assertThat(run.err()).contains("still kept on member 2;", "the Readys of member 3 are left out");
+        assertThat(run.status()).isEqualTo(ExitCode.INCOMPLETE);
+        assertThat(Ctl.at(two.url()).run("ready", "--entry", "90", "--member", "1")).isEqualTo(new Run(0, "member 1  ready #7  T\na\n", ""));
+
+        one.on("GET /v1/ready?entry=500", new EntryReadys(List.of(), false));
+        assertThat(Ctl.at(one.url()).run("ready", "--entry", "500", "--member", "1").status()).isEqualTo(ExitCode.NOT_FOUND);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"log 0", "log 5 --from 3", "log 5 --follow", "log --all --follow", "log --all --member 2",
+            "log --follow --to 9", "log --follow --from 2 --limit 3", "ready --entry 0", "ready --entry 5 --follow", "journey --revision 0",
+            "journey 5 --revision 5"})
+    void contradictoryOptionsAreRefusedBeforeAnyRequest(String line) {
+        assertThat(Ctl.at(one.url()).run(line.split(" ")).status()).isEqualTo(ExitCode.USAGE);
+        assertThat(one.requests()).isEmpty();
     }
 
     @Test

@@ -4,16 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
-import dev.raftd.api.Journey;
 import dev.raftd.api.Journey.JourneyMember;
-import dev.raftd.api.JourneyPart;
+import dev.raftd.api.Journey;
 import dev.raftd.api.JourneyPart.JourneyStage;
+import dev.raftd.api.JourneyPart;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.journey.JourneyMerge;
 import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.insight.inspect.Inspection.EntrySelector;
 import dev.raftd.server.replica.host.ReplicaConfig;
+import dev.raftd.server.store.kv.Write;
 import dev.raftd.server.store.members.MemberChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -149,6 +150,24 @@ class JourneyTest {
         WriteResponse b = cluster.put(leader, "b", "1");
         assertThat(TestCluster.ok(ask(leader, new EntrySelector.OfKey(Bytes.utf8("a")))).index()).isEqualTo(a.index());
         assertThat(TestCluster.ok(ask(leader, new EntrySelector.LastCommand())).index()).isEqualTo(b.index());
+    }
+
+    @Test
+    void everyMemberFindsTheEntryThatCreatedARevision() {
+        start(3);
+        long leader = cluster.leader();
+        WriteResponse a = cluster.put(leader, "a", "1");
+        // a later entry that leaves the revision as it is
+        cluster.replica(leader).requests().write(Write.delete(Bytes.utf8("no")), null, _ -> {});
+        WriteResponse b = cluster.put(leader, "a", "2");
+        cluster.tick(2);
+        assertThat(b.index() - a.index()).isEqualTo(2);
+        for (long member : cluster.nodes.keySet()) {
+            assertThat(TestCluster.ok(ask(member, new EntrySelector.OfRevision(a.revision()))).index()).isEqualTo(a.index());
+            assertThat(TestCluster.ok(ask(member, new EntrySelector.OfRevision(b.revision()))).index()).isEqualTo(b.index());
+        }
+        assertThat(TestCluster.failure(ask(1, new EntrySelector.OfRevision(1))).detail()).startsWith("revision 1 was not created by");
+        assertThat(TestCluster.failure(ask(1, new EntrySelector.OfRevision(99))).detail()).contains("has not reached revision 99");
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.raftd.api.JourneyPart;
 import dev.raftd.api.LiveFrame;
 import dev.raftd.api.LogResponse;
 import dev.raftd.api.OverwrittenResponse;
+import dev.raftd.api.ReadyResponse.EntryReadys;
 import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.recording.SavedRing;
@@ -46,6 +47,9 @@ public interface Inspection {
     /// The most recent Readys, oldest first.
     List<ReadyTrace> lastReadys(int count);
 
+    /// The recent Readys that concern an entry.
+    EntryReadys readysOf(long index);
+
     /// Passes each new Ready to the consumer until the returned handle is closed. The consumer runs on the raft loop and must not block.
     AutoCloseable followReadys(Consumer<ReadyTrace> consumer);
 
@@ -63,6 +67,9 @@ public interface Inspection {
 
         /// The newest entry that wrote the key.
         record OfKey(Bytes key) implements EntrySelector {}
+
+        /// The entry that created the revision.
+        record OfRevision(long revision) implements EntrySelector {}
 
         /// The newest applied command.
         record LastCommand() implements EntrySelector {}

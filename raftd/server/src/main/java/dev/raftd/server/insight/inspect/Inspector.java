@@ -6,13 +6,14 @@ import dev.raftd.api.BackupStatus;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.FollowStatus;
-import dev.raftd.api.IncidentsResponse;
 import dev.raftd.api.IncidentsResponse.Incident;
+import dev.raftd.api.IncidentsResponse;
 import dev.raftd.api.JourneyPart;
 import dev.raftd.api.LiveFrame;
-import dev.raftd.api.LogResponse;
 import dev.raftd.api.LogResponse.LogEntry;
+import dev.raftd.api.LogResponse;
 import dev.raftd.api.OverwrittenResponse;
+import dev.raftd.api.ReadyResponse.EntryReadys;
 import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.api.TlsEvidence;
@@ -285,6 +286,11 @@ public final class Inspector implements Inspection {
     @Override
     public List<ReadyTrace> lastReadys(int count) {
         return instruments.readys().last(count);
+    }
+
+    @Override
+    public EntryReadys readysOf(long index) {
+        return instruments.readys().ofEntry(index);
     }
 
     @Override

@@ -58,6 +58,7 @@ final class JourneyReporter {
         long index = switch (selector) {
             case EntrySelector.At at -> at.index();
             case EntrySelector.OfKey of -> journeys.lastWriteOf(of.key());
+            case EntrySelector.OfRevision of -> journeys.writeOf(of.revision());
             case EntrySelector.LastCommand last -> journeys.lastCommand();
         };
         EntryTimes times = index == 0 ? null : journeys.entryTimes(index);
@@ -78,6 +79,10 @@ final class JourneyReporter {
             case EntrySelector.OfKey of ->
                 "there is no write of this key among the last " + journeys.capacity() + " entries that " + member
                         + " appended since it started";
+            case EntrySelector.OfRevision of when of.revision() > view.store().revision() ->
+                member + " has not reached revision " + of.revision() + ", but only " + view.store().revision();
+            case EntrySelector.OfRevision of -> "revision " + of.revision() + " was not created by one of the last " + journeys.capacity()
+                    + " entries that " + member + " appended since it started";
             case EntrySelector.LastCommand last -> member + " has not appended a write since it started";
         };
     }

@@ -1,5 +1,6 @@
 package dev.raftd.server.insight.inspect;
 
+import dev.raftd.api.ReadyResponse.EntryReadys;
 import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.raft.Describe;
 import dev.raftd.raft.EntryFormatter;
@@ -15,7 +16,14 @@ import java.util.function.Consumer;
 
 /// Keeps a node's most recent Readys. One thread adds; any thread may read.
 public final class ReadyRing {
-    private record RecentReady(long seq, long timeMillis, Ready ready, long sizeBytes, long entries) {}
+    /// @param commitBefore the commit index before this Ready, [Long#MAX_VALUE] if it is unknown
+    private record RecentReady(long seq, long timeMillis, Ready ready, long sizeBytes, long entries, long commitBefore) {
+        boolean concerns(long index) {
+            return has(ready.entries(), index) || has(ready.committedEntries(), index)
+                    || ready.messages().stream().anyMatch(m -> has(m.entries(), index))
+                    || (commitBefore < index && index <= ready.hardState().commit());
+        }
+    }
 
     /// The text of a Ready is truncated to the lines that fit into this length.
     public static final int TEXT_CHARS_MAX = 16 << 10;
@@ -32,6 +40,9 @@ public final class ReadyRing {
     private final List<Consumer<ReadyTrace>> subscribers = new CopyOnWriteArrayList<>();
     private long keptBytes;
     private long keptEntries;
+    /// The highest index that a dropped Ready has appended.
+    private long droppedIndex;
+    private long commit = Long.MAX_VALUE;
     private volatile long seq;
 
     /// @param sizeBytesMax approximate limit on the memory held by the Readys; the newest Ready is always kept
@@ -46,7 +57,8 @@ public final class ReadyRing {
     ///
     /// @param timeMillis wall-clock time, in milliseconds since the epoch
     public void add(Ready ready, long timeMillis) {
-        RecentReady added = new RecentReady(seq + 1, timeMillis, ready, sizeBytes(ready), entries(ready));
+        RecentReady added = new RecentReady(seq + 1, timeMillis, ready, sizeBytes(ready), entries(ready), commit);
+        commit = ready.hardState().isEmpty() ? commit : ready.hardState().commit();
         synchronized (kept) {
             seq = added.seq;
             kept.addLast(added);
@@ -56,6 +68,9 @@ public final class ReadyRing {
                 RecentReady oldest = kept.removeFirst();
                 keptBytes -= oldest.sizeBytes;
                 keptEntries -= oldest.entries;
+                if (!oldest.ready.entries().isEmpty()) {
+                    droppedIndex = Math.max(droppedIndex, oldest.ready.entries().getLast().index());
+                }
             }
         }
         if (!subscribers.isEmpty()) {
@@ -77,6 +92,21 @@ public final class ReadyRing {
             kept.stream().skip(skip).forEach(newest::add);
         }
         return newest.stream().map(this::trace).toList();
+    }
+
+    public EntryReadys ofEntry(long index) {
+        List<RecentReady> all;
+        boolean isDropped;
+        synchronized (kept) {
+            all = List.copyOf(kept);
+            isDropped = index <= droppedIndex;
+        }
+        return new EntryReadys(all.stream().filter(k -> k.concerns(index)).map(this::trace).toList(),
+                !isDropped && all.stream().anyMatch(k -> has(k.ready.entries(), index)));
+    }
+
+    private static boolean has(List<Entry> entries, long index) {
+        return !entries.isEmpty() && entries.getFirst().index() <= index && index <= entries.getLast().index();
     }
 
     /// Passes each new Ready to the consumer, on the adding thread, until the returned subscription is closed.

@@ -13,6 +13,7 @@ import dev.raftd.server.store.kv.CommandCodec;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -278,6 +279,14 @@ public final class JourneyRecorder {
         }
     }
 
+    /// Called when an entry has changed keys.
+    public void revised(long index, long revision) {
+        StageTimes chunk = of(index);
+        if (chunk != null) {
+            chunk.revision[slot(index)] = revision;
+        }
+    }
+
     public void leaderChanged() {
         columns.leaderChanged();
     }
@@ -375,10 +384,20 @@ public final class JourneyRecorder {
 
     /// The newest write of a key, 0 for none.
     public long lastWriteOf(Bytes key) {
-        long keyHash = CommandCodec.keyHash(key);
+        return newestWith(chunk -> chunk.key, CommandCodec.keyHash(key));
+    }
+
+    /// The entry that has created a revision, 0 if it is not recorded.
+    ///
+    /// @param revision 1 or more
+    public long writeOf(long revision) {
+        return newestWith(chunk -> chunk.revision, revision);
+    }
+
+    private long newestWith(Function<StageTimes, long[]> lane, long value) {
         for (long i = newest, first = oldest(); i >= first; i--) {
             StageTimes chunk = of(i);
-            if (chunk != null && chunk.key[slot(i)] == keyHash) {
+            if (chunk != null && lane.apply(chunk)[slot(i)] == value) {
                 return i;
             }
         }

@@ -36,6 +36,8 @@ final class StageTimes {
     final byte[] kind = new byte[SLOTS];
     /// The key's hash, 0 for none.
     final long[] key = new long[SLOTS];
+    /// The revision that the entry has created, 0 for none.
+    final long[] revision = new long[SLOTS];
     /// The sender of the MsgProp or MsgApp, 0 for none.
     final long[] from = new long[SLOTS];
     /// The member whose acknowledgement completed the quorum; 0 on followers.
@@ -73,6 +75,7 @@ final class StageTimes {
         term[s] = t;
         kind[s] = OTHER;
         key[s] = 0;
+        revision[s] = 0;
         from[s] = 0;
         committedBy[s] = 0;
         for (long[] stage : stages) {

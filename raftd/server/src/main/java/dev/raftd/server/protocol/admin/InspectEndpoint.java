@@ -48,6 +48,7 @@ final class InspectEndpoint {
     private final ObjectWriter incidentsWriter = JsonBodies.writer(IncidentsResponse.class);
     private final ObjectWriter logPageWriter = JsonBodies.writer(LogResponse.class);
     private final ObjectWriter readyWriter = JsonBodies.writer(ReadyResponse.class);
+    private final ObjectWriter entryReadysWriter = JsonBodies.writer(ReadyResponse.EntryReadys.class);
     private final Gate gate;
     private final PeerSurvey<Evidence> peers;
     private final HttpConfig.RequestCounts counts;
@@ -176,7 +177,17 @@ final class InspectEndpoint {
     }
 
     void readys(ClientRequest request, Exchange exchange) throws BadRequestException {
-        int count = request.query("last").limit("last", READYS_DEFAULT, counts.items().readysMax());
+        Query query = request.query("last", "entry");
+        long entry = query.number("entry", 0, 1);
+        if (entry > 0) {
+            if (query.text("last") != null) {
+                throw BadRequestException.invalid("last and entry cannot be combined; give one of them");
+            }
+            inspect(exchange, inspection -> exchange.encode(JsonBodies.MEDIA_TYPE,
+                    () -> JsonBodies.bytes(entryReadysWriter, inspection.readysOf(entry))));
+            return;
+        }
+        int count = query.limit("last", READYS_DEFAULT, counts.items().readysMax());
         inspect(exchange, inspection -> exchange.encode(JsonBodies.MEDIA_TYPE,
                 () -> JsonBodies.bytes(readyWriter, new ReadyResponse(inspection.lastReadys(count)))));
     }

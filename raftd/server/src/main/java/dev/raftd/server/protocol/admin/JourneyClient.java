@@ -18,6 +18,8 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// Fetches other members' parts of a journey from their peer ports. Thread-safe and non-blocking.
@@ -45,10 +47,26 @@ final class JourneyClient {
         survey.ask(caller, Paths.JOURNEY + "?index=" + index, reply);
     }
 
+    /// Asks the other members which entry has created a revision.
+    void findIndex(Caller caller, long revision, Reply<OptionalLong> reply) {
+        survey.ask(caller, Paths.JOURNEY + "?revision=" + revision, reply.after(answers -> reply.ok(answers.stream().map(this::result)
+                .flatMapToLong(result -> result instanceof PartResult.ReceivedPart(JourneyPart part)
+                        ? LongStream.of(part.index())
+                        : LongStream.empty())
+                .findFirst())));
+    }
+
     PartResult result(PeerAnswer<Member, ForwardingClient.PeerResponse> answer, long index) {
+        PartResult result = result(answer);
+        return result instanceof PartResult.ReceivedPart(JourneyPart part) && part.index() != index
+                ? missing(answer.member(), "answered with another entry's journey")
+                : result;
+    }
+
+    private PartResult result(PeerAnswer<Member, ForwardingClient.PeerResponse> answer) {
         Member member = answer.member();
         if (answer.value() != null) {
-            return parseResponse(member, index, answer.value());
+            return parseResponse(member, answer.value());
         }
         if (answer.failure() != null) {
             return missing(member, "did not answer at " + member.peerUrl() + failureReason(answer.failure()));
@@ -70,11 +88,11 @@ final class JourneyClient {
         return new PartResult.Missing(new JourneyMissing(member.id(), reason));
     }
 
-    private static PartResult parseResponse(Member member, long index, ForwardingClient.PeerResponse response) {
+    private static PartResult parseResponse(Member member, ForwardingClient.PeerResponse response) {
         try {
             byte[] body = response.body();
             if (response.status() == 200) {
-                return part(member, index, PART_READER.readValue(body));
+                return part(member, PART_READER.readValue(body));
             }
             Problem problem = PROBLEM_READER.readValue(body);
             if (problem == null) {
@@ -87,10 +105,10 @@ final class JourneyClient {
         }
     }
 
-    private static PartResult part(Member member, long index, @Nullable JourneyPart part) {
+    private static PartResult part(Member member, @Nullable JourneyPart part) {
         if (part == null || part.member() != member.id()) {
             return missing(member, "is not the member that answered at " + member.peerUrl());
         }
-        return part.index() == index ? new PartResult.ReceivedPart(part) : missing(member, "answered with another entry's journey");
+        return new PartResult.ReceivedPart(part);
     }
 }

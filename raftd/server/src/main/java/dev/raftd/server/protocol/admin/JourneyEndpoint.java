@@ -3,15 +3,15 @@ package dev.raftd.server.protocol.admin;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
-import dev.raftd.api.Journey;
 import dev.raftd.api.Journey.JourneyMissing;
+import dev.raftd.api.Journey;
 import dev.raftd.api.JourneyPart;
 import dev.raftd.journey.JourneyMerge;
 import dev.raftd.server.access.gate.Gate;
 import dev.raftd.server.base.reply.Failure;
 import dev.raftd.server.base.reply.Result;
-import dev.raftd.server.insight.inspect.Inspection;
 import dev.raftd.server.insight.inspect.Inspection.EntrySelector;
+import dev.raftd.server.insight.inspect.Inspection;
 import dev.raftd.server.protocol.admin.JourneyClient.PartResult;
 import dev.raftd.server.protocol.http.BadRequestException;
 import dev.raftd.server.protocol.http.ClientRequest;
@@ -20,11 +20,13 @@ import dev.raftd.server.protocol.http.JsonBodies;
 import dev.raftd.server.protocol.http.Query;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /// Serves a log entry's journey (when it passed each stage of replication): this member's part, or the merged parts of all members.
 final class JourneyEndpoint {
     private static final String INDEX = "index";
     private static final String KEY = "key";
+    private static final String REVISION = "revision";
     private static final String LAST = "last";
 
     private final ObjectWriter partWriter = JsonBodies.writer(JourneyPart.class);
@@ -46,7 +48,10 @@ final class JourneyEndpoint {
     }
 
     void whole(ClientRequest request, Exchange exchange) throws BadRequestException {
-        EntrySelector selector = selector(request);
+        whole(selector(request), exchange);
+    }
+
+    private void whole(EntrySelector selector, Exchange exchange) {
         // the reply arrives on the raft loop, so continue on the event loop
         gate.inspection().everything(exchange.caller(), exchange.reply((Inspection inspection) -> inspection.journey(selector,
                 localPart -> exchange.later(() -> whole(selector, localPart, exchange)))));
@@ -59,6 +64,10 @@ final class JourneyEndpoint {
                 // other members may have recorded an entry that this one has not
                 if (selector instanceof EntrySelector.At at && failure.code() == ErrorCode.JOURNEY_NOT_RECORDED) {
                     gather(at.index(), localPart, exchange);
+                } else if (selector instanceof EntrySelector.OfRevision of && failure.code() == ErrorCode.JOURNEY_NOT_RECORDED) {
+                    client.findIndex(exchange.caller(), of.revision(), exchange.reply((OptionalLong index) -> index.ifPresentOrElse(
+                            found -> whole(new EntrySelector.At(found), exchange),
+                            () -> exchange.<Journey>reply(journeyWriter).answer(notRecorded(failure.detail())))));
                 } else {
                     exchange.reply(journeyWriter).answer(new Result.Failed<>(failure));
                 }
@@ -67,12 +76,16 @@ final class JourneyEndpoint {
     }
 
     private static EntrySelector selector(ClientRequest request) throws BadRequestException {
-        Query query = request.query(INDEX, KEY, LAST);
+        Query query = request.query(INDEX, REVISION, KEY, LAST);
         long index = query.number(INDEX, 0, 1);
+        long revision = query.number(REVISION, 0, 1);
         Bytes key = query.bytes(KEY);
         boolean last = query.flag(LAST);
-        if ((index > 0 ? 1 : 0) + (key != null ? 1 : 0) + (last ? 1 : 0) != 1) {
-            throw BadRequestException.invalid("give exactly one of index=I, key=K and last=true");
+        if ((index > 0 ? 1 : 0) + (revision > 0 ? 1 : 0) + (key != null ? 1 : 0) + (last ? 1 : 0) != 1) {
+            throw BadRequestException.invalid("give exactly one of index=I, revision=R, key=K and last=true");
+        }
+        if (revision > 0) {
+            return new EntrySelector.OfRevision(revision);
         }
         return key != null ? new EntrySelector.OfKey(key) : last ? new EntrySelector.LastCommand() : new EntrySelector.At(index);
     }
@@ -97,9 +110,11 @@ final class JourneyEndpoint {
                 case PartResult.Missing(JourneyMissing reason) -> missing.add(reason);
             }
         }
-        return received.isEmpty()
-                ? new Result.Failed<>(Failure.notApplied(ErrorCode.JOURNEY_NOT_RECORDED,
-                        missing.getFirst().reason() + "; the other members that answered have not recorded it either"))
-                : new Result.Ok<>(JourneyMerge.of(received, missing));
+        return received.isEmpty() ? notRecorded(missing.getFirst().reason()) : new Result.Ok<>(JourneyMerge.of(received, missing));
+    }
+
+    private static Result<Journey> notRecorded(String localReason) {
+        return new Result.Failed<>(Failure.notApplied(ErrorCode.JOURNEY_NOT_RECORDED,
+                localReason + "; the other members that answered have not recorded it either"));
     }
 }

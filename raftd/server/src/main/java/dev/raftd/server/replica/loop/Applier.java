@@ -10,6 +10,7 @@ import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
 import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.insight.inspect.Counters;
+import dev.raftd.server.insight.journey.JourneyRecorder;
 import dev.raftd.server.replica.host.NewerFormatException;
 import dev.raftd.server.replica.host.ReplicaListeners;
 import dev.raftd.server.replica.lease.LeaseClock;
@@ -37,6 +38,7 @@ final class Applier implements StoreObserver {
     private final HashRing hashes;
     private final Compactor compactor;
     private final Counters counters;
+    private final JourneyRecorder journeys;
     private final Logger logger;
     private volatile KvStore store;
     private StateMachine machine;
@@ -55,6 +57,7 @@ final class Applier implements StoreObserver {
         storage = parts.storage().log();
         compactor = parts.storage().compactor();
         counters = parts.instruments().counters();
+        journeys = parts.instruments().journeys();
         logger = parts.config().logger();
         listeners = parts.listeners();
         this.hashes = hashes;
@@ -174,7 +177,11 @@ final class Applier implements StoreObserver {
     List<ApplyResult> apply(List<Entry> entries) {
         List<ApplyResult> results = new ArrayList<>(entries.size());
         for (Entry e : entries) {
+            long revision = store.revision();
             results.add(apply(e));
+            if (store.revision() != revision) {
+                journeys.revised(e.index(), store.revision());
+            }
             hashes.add(store.hash());
         }
         store.compactAfterWrites();

@@ -2,6 +2,7 @@ package dev.raftd.server.insight.inspect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.ReadyResponse.EntryReadys;
 import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.raft.EntryFormatter;
 import dev.raftd.raft.Ready;
@@ -20,6 +21,26 @@ class ReadyRingTest {
     private static Ready ready(long index, String data) {
         Entry entry = new Entry(1, index, EntryType.NORMAL, data.getBytes(StandardCharsets.UTF_8));
         return new Ready(null, HardState.EMPTY, List.of(), List.of(entry), Snapshot.EMPTY, List.of(), List.of(), true);
+    }
+
+    private static Ready committing(long commit) {
+        return new Ready(null, new HardState(1, 1, commit), List.of(), List.of(), Snapshot.EMPTY, List.of(), List.of(), false);
+    }
+
+    @Test
+    void theReadysOfAnEntryAreCompleteUntilItsFirstOneIsDropped() {
+        ReadyRing ring = new ReadyRing(7, 6, 1 << 20, EntryFormatter.QUOTED);
+        Ready applying = new Ready(null, HardState.EMPTY, List.of(), List.of(), Snapshot.EMPTY, ready(5, "x").entries(), List.of(), false);
+        List.of(committing(4), ready(5, "x"), ready(6, "y"), committing(5), committing(6), applying).forEach(each -> ring.add(each, 0));
+        assertThat(ring.ofEntry(5).readys()).extracting(ReadyTrace::seq).containsExactly(2L, 4L, 6L);
+        assertThat(ring.ofEntry(5).complete()).isTrue();
+        assertThat(ring.ofEntry(4)).as("from before the start").isEqualTo(new EntryReadys(List.of(), false));
+
+        ring.add(ready(7, "z"), 0);
+        ring.add(ready(8, "z"), 0);
+        assertThat(ring.ofEntry(5).readys()).extracting(ReadyTrace::seq).containsExactly(4L, 6L);
+        assertThat(ring.ofEntry(5).complete()).isFalse();
+        assertThat(ring.ofEntry(6).complete()).isTrue();
     }
 
     @Test

@@ -203,7 +203,9 @@ class ApiTest extends ServerTest {
         assertThat(ask("GET /v1/log").status()).isEqualTo(200);
         assertThat(ask("GET /v1/ready").body()).contains("\"seq\":5");
         assertThat(ask("GET /v1/ready?last=1000").status()).isEqualTo(200);
-        assertThat(requests.calls).containsExactly("status", "log 3 9 2", "log 0 0 1000", "readys 20", "readys 1000");
+        assertThat(ask("GET /v1/ready?entry=7").body()).contains("\"complete\":false");
+        assertThat(ask("GET /v1/ready?entry=7&last=1").status()).isEqualTo(400);
+        assertThat(requests.calls).containsExactly("status", "log 3 9 2", "log 0 0 1000", "readys 20", "readys 1000", "readys of 7");
     }
 
     @Test

@@ -6,20 +6,20 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.FollowStatus;
 import dev.raftd.api.IncidentsResponse;
-import dev.raftd.api.JourneyPart;
 import dev.raftd.api.JourneyPart.JourneyStage;
+import dev.raftd.api.JourneyPart;
 import dev.raftd.api.Limit;
-import dev.raftd.api.LiveFrame;
 import dev.raftd.api.LiveFrame.LiveMessage;
 import dev.raftd.api.LiveFrame.MessageTotal;
 import dev.raftd.api.LiveFrame.TermRun;
-import dev.raftd.api.LogResponse;
+import dev.raftd.api.LiveFrame;
 import dev.raftd.api.LogResponse.LogEntry;
+import dev.raftd.api.LogResponse;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.OverwrittenResponse;
+import dev.raftd.api.ReadyResponse.EntryReadys;
 import dev.raftd.api.ReadyResponse.ReadyTrace;
-import dev.raftd.api.StatusResponse;
 import dev.raftd.api.StatusResponse.ActivityStatus;
 import dev.raftd.api.StatusResponse.ConfigStatus;
 import dev.raftd.api.StatusResponse.DiskStatus;
@@ -37,6 +37,7 @@ import dev.raftd.api.StatusResponse.StoreSize;
 import dev.raftd.api.StatusResponse.StoreStatus;
 import dev.raftd.api.StatusResponse.Totals;
 import dev.raftd.api.StatusResponse.WatchStatus;
+import dev.raftd.api.StatusResponse;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.api.TxnResponse.Responder;
 import dev.raftd.raft.EntryId;
@@ -55,8 +56,8 @@ import dev.raftd.server.base.memory.MemoryPlan;
 import dev.raftd.server.base.reply.Failure;
 import dev.raftd.server.base.reply.Reply;
 import dev.raftd.server.base.reply.Result;
-import dev.raftd.server.insight.inspect.Inspection;
 import dev.raftd.server.insight.inspect.Inspection.EntrySelector;
+import dev.raftd.server.insight.inspect.Inspection;
 import dev.raftd.server.lifecycle.restore.RevisionTimes;
 import dev.raftd.server.network.net.HttpConfig;
 import dev.raftd.server.network.net.ListenerRole;
@@ -428,6 +429,12 @@ public final class FakeRequests implements Requests, Inspection {
     public List<ReadyTrace> lastReadys(int count) {
         calls.add("readys " + count);
         return List.of(new ReadyTrace(1, 5, "2026-01-01T00:00:00Z", "Ready MustSync=false:\n"));
+    }
+
+    @Override
+    public EntryReadys readysOf(long index) {
+        calls.add("readys of " + index);
+        return new EntryReadys(List.of(), false);
     }
 
     @Override

@@ -79,12 +79,15 @@ class JourneyEndpointTest extends ServerTest {
         assertThat(JSON.readValue(response.body(), JourneyPart.class)).isEqualTo(FakeRequests.JOURNEY);
         ask("GET /v1/journey?key=a%2Fb");
         ask("GET /v1/journey?last=true");
-        assertThat(requests.calls).containsExactly("journey At[index=7]", "journey OfKey[key=a/b]", "journey LastCommand[]");
+        ask("GET /v1/journey?revision=5");
+        assertThat(requests.calls).containsExactly("journey At[index=7]", "journey OfKey[key=a/b]", "journey LastCommand[]",
+                "journey OfRevision[revision=5]");
     }
 
     @Test
     void exactlyOneWayToSelectAnEntryIsAccepted() throws Exception {
-        for (String query : List.of("", "?index=0", "?index=x", "?last=false", "?index=1&last=true", "?key=k&index=1", "?term=1")) {
+        for (String query : List.of("", "?index=0", "?index=x", "?last=false", "?index=1&last=true", "?key=k&index=1", "?term=1",
+                "?revision=0", "?revision=2&index=1")) {
             assertThat(ask("GET /v1/journey" + query).body()).as(query).contains("invalid_argument");
             assertThat(ask("GET /v1/journey/cluster" + query).body()).as(query).contains("invalid_argument");
         }
@@ -136,6 +139,7 @@ class JourneyEndpointTest extends ServerTest {
         Journey journey = journey("index=7");
         assertThat(journey.members()).extracting(JourneyMember::id).containsExactly(2L);
         assertThat(journey.missing()).containsExactly(new JourneyMissing(1, "entry 7 is too old"));
+        assertThat(journey("revision=5")).isEqualTo(journey);
     }
 
     @Test
@@ -147,6 +151,7 @@ class JourneyEndpointTest extends ServerTest {
         assertThat(response.status()).isEqualTo(404);
         assertThat(response.body()).contains("journey_not_recorded", "entry 7 is too old; the other members");
         assertThat(ask("GET /v1/journey/cluster?key=k").body()).contains("journey_not_recorded");
+        assertThat(ask("GET /v1/journey/cluster?revision=5").body()).contains("journey_not_recorded", "; the other members");
     }
 
     @Test

@@ -28,29 +28,59 @@ const MILESTONES = new Set(['committed', 'applied', 'answered']);
 export class Journey {
     #details = byId('journey-details');
     #requests = 0;
+    #onChoose;
 
-    /** @param onChoose called with the index that the user enters */
+    /** @param onChoose called with the index of the entry that the user asks for */
     constructor(onChoose) {
-        byId('journey-form').addEventListener('submit', event => {
-            event.preventDefault();
-            const index = Number(byId('index').value);
-            onChoose(index);
-            this.show(index);
+        this.#onChoose = onChoose;
+        onSubmit('journey-form', 'index', value => {
+            onChoose(Number(value));
+            this.show(Number(value));
         });
-        byId('index').addEventListener('focus', event => event.target.select());
+        onSubmit('revision-form', 'revision', value => this.showRevision(value));
     }
 
     async show(index) {
         const request = ++this.#requests;
         byId('index').value = index;
+        byId('revision').value = '';
         const {body, problem} = await call(`/v1/journey/cluster?index=${index}`);
         const parts = body ? details(body) : await entryOnly(index);
         if (request === this.#requests) {
-            text(byId('journey-summary'), body ? summary(body) : `The journey of entry ${index} is not available: ${problem.detail}.`);
-            this.#details.replaceChildren(...parts);
-            byId('journey').scrollIntoView({block: 'nearest', behavior: settings.isAnimated ? 'smooth' : 'instant'});
+            this.#draw(body ? summary(body) : `The journey of entry ${index} is not available: ${problem.detail}.`, parts);
         }
     }
+
+    /** @param revision decimal digits */
+    async showRevision(revision) {
+        const request = ++this.#requests;
+        byId('revision').value = revision;
+        const {body, problem} = await call(`/v1/journey/cluster?revision=${revision}`);
+        if (request !== this.#requests) {
+            return;
+        }
+        byId('index').value = body?.index ?? '';
+        if (body) {
+            this.#onChoose(body.index);
+            this.#draw(`Revision ${revision} is entry ${body.index}. ${summary(body)}`, details(body));
+        } else {
+            this.#draw(`The journey of revision ${revision} is not available: ${problem.detail}.`, []);
+        }
+    }
+
+    #draw(sentence, parts) {
+        text(byId('journey-summary'), sentence);
+        this.#details.replaceChildren(...parts);
+        byId('journey').scrollIntoView({block: 'nearest', behavior: settings.isAnimated ? 'smooth' : 'instant'});
+    }
+}
+
+function onSubmit(form, input, action) {
+    byId(form).addEventListener('submit', event => {
+        event.preventDefault();
+        action(byId(input).value);
+    });
+    byId(input).addEventListener('focus', event => event.target.select());
 }
 
 /** Shows the log entry if no member recorded its journey. */

@@ -6,6 +6,7 @@ import {byId, el, replaceKeepingFocus, text} from './dom.js';
 import {capitalized, count, size} from './format.js';
 import {describeObject} from './kubernetes.js';
 import {Stream} from './streams.js';
+import {journeyLink} from './tabs.js';
 
 const REFRESH_MILLIS = 5000;
 /** A key that changes all the time is read at most this often. */
@@ -217,6 +218,7 @@ export class KeyPanel {
             el('th', {scope: 'row'}, button),
             el('td', {class: 'words'}, value === undefined ? 'deleted' : isCurrent ? `version ${version}, current` : `version ${version}`),
             el('td', {class: 'words'}, author ? visible(author.client.name) : '–', author ? el('small', {}, visible(author.client.agent)) : null),
-            el('td', {}, author ? new Date(author.atMillis).toLocaleString('sv-SE') : '–'));
+            el('td', {}, author ? new Date(author.atMillis).toLocaleString('sv-SE') : '–',
+                el('small', {}, el('a', {href: journeyLink(revision), 'aria-label': `Journey of revision ${revision}`}, 'journey'))));
     }
 }

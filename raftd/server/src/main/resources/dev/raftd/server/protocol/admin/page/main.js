@@ -65,5 +65,7 @@ connectTabs((tab, path, isPrefix) => {
     if (tab === 'keys') {
         tree.reveal(path, isPrefix);
         panel.select(isPrefix ? '' : path);
+    } else if (tab === 'raft' && /^\d+$/.test(path)) {
+        journey.showRevision(path);
     }
 });

@@ -14,7 +14,11 @@ export function folderLink(prefix) {
     return `#keys/${toUrl(prefix)}/`;
 }
 
-/** @param onShow called with the tab's name, the selected key or prefix, and whether that is a prefix */
+export function journeyLink(revision) {
+    return `#raft/${revision}`;
+}
+
+/** @param onShow called with the tab's name, the selected key, prefix or revision, and whether that is a prefix */
 export function connectTabs(onShow) {
     const show = () => {
         const [name, path = '', folderMark] = location.hash.slice(1).split('/');
