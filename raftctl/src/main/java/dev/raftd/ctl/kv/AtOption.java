@@ -21,6 +21,11 @@ public final class AtOption {
         return at != null;
     }
 
+    /// Whether the moment is that before each key's deletion, which is no single revision.
+    public boolean isBeforeDeletion() {
+        return DeletedKeys.MOMENT.equals(at) && revision == 0;
+    }
+
     /// @return 0 for the current revision
     public long revision(Invocation invocation) throws CommandException, RequestException {
         if (revision < 0) {
@@ -28,6 +33,9 @@ public final class AtOption {
         }
         if (at != null && revision != 0) {
             throw CommandException.usage("usage", "--at and --rev cannot be combined", "use one of them");
+        }
+        if (isBeforeDeletion()) {
+            throw CommandException.usage("usage", "only 'get' can read keys " + at, "use 'raftctl get', or a revision or a time");
         }
         return at == null ? revision : Moment.parse("--at", at).revision(invocation);
     }

@@ -35,7 +35,7 @@ public final class DecodedOutput {
     /// Reports each value that cannot be decoded, and continues.
     ///
     /// @return the exit status
-    public int list(KeyReader keys, long limit) throws RequestException {
+    public int list(KeySource keys, long limit) throws RequestException {
         keys.forEach(limit, kv -> decode(kv, true));
         printer.endList();
         return exitCode;

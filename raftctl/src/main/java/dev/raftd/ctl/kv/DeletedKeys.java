@@ -1,17 +1,22 @@
 package dev.raftd.ctl.kv;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.CountResponse;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.GetResponse;
 import dev.raftd.api.KeyValue;
-import dev.raftd.api.PastChange;
 import dev.raftd.api.PastChange.ChangeFilter;
+import dev.raftd.api.PastChange;
+import dev.raftd.api.RangeResponse;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.service.ChangeSelection;
+import dev.raftd.ctl.client.service.KeyClient.PageVisitor;
 import dev.raftd.ctl.client.service.KeyClient;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -24,6 +29,7 @@ public final class DeletedKeys {
     /// The value of `--at` that selects them.
     public static final String MOMENT = "before-deletion";
     private static final int NAMED_KEYS_MAX = 20;
+    private static final int PAGE_KEYS = 100;
 
     private final Invocation invocation;
     private final ChangeFeed feed;
@@ -37,9 +43,42 @@ public final class DeletedKeys {
         feed = new ChangeFeed(invocation, new ChangeSelection(key, isPrefix, ChangeFilter.CREATED_OR_DELETED, true, serializable));
     }
 
+    /// Like keys from the archive, they have the index 0.
+    ///
     /// @param revision the store's revision at which the keys do not exist
-    /// @param kvs      in key order
-    public record FoundKeys(long revision, List<KeyValue> kvs) {}
+    public record FoundKeys(long revision, List<KeyValue> kvs) implements KeySource {
+        /// An object is created after those that it needs, such as its namespace.
+        public FoundKeys inOrderOfCreation() {
+            return new FoundKeys(revision, kvs.stream().sorted(Comparator.comparingLong(KeyValue::createRevision)).toList());
+        }
+
+        public FoundKeys withoutValues() {
+            return new FoundKeys(revision, kvs.stream().map(KeyReader::withoutValue).toList());
+        }
+
+        @Override
+        public GetResponse key() {
+            return new GetResponse(0, revision, kvs.getFirst());
+        }
+
+        @Override
+        public CountResponse count() {
+            return new CountResponse(revision, kvs.size());
+        }
+
+        @Override
+        public RangeResponse pages(long limit, PageVisitor visitor) throws RequestException {
+            int end = (int) Math.min(limit, kvs.size());
+            for (int from = 0;; from += PAGE_KEYS) {
+                int to = Math.min(end, from + PAGE_KEYS);
+                RangeResponse page = new RangeResponse(0, revision, kvs.subList(from, to), to < kvs.size() ? KeyReader.MORE : null);
+                visitor.visit(page);
+                if (to == end) {
+                    return page;
+                }
+            }
+        }
+    }
 
     /// The keys with a prefix that were deleted after a revision.
     public static FoundKeys withPrefix(Invocation invocation, Bytes prefix, long since, boolean serializable)

@@ -13,7 +13,6 @@ import dev.raftd.ctl.client.service.KeyClient;
 import dev.raftd.ctl.client.service.KeyClient.PageVisitor;
 import dev.raftd.ctl.client.service.KeyCursor;
 import dev.raftd.ctl.client.service.KeySelection;
-import dev.raftd.ctl.output.PagedJson;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.StandardOutput;
 import dev.raftd.ctl.session.CommandException;
@@ -23,14 +22,13 @@ import dev.raftd.ctl.session.ProgressLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Consumer;
 
 /// Reads a key, a prefix or a range for `get`, `ls` and `export`, once: from the store, and from the archive if the revision is compacted.
 /// An answer from the archive has the index 0.
-public final class KeyReader {
+public final class KeyReader implements KeySource {
     private static final int ARCHIVE_PAGE_BYTES = 1 << 20;
     /// The `next` of a page from the archive that is not the last. The archive has no tokens.
-    private static final String MORE = "";
+    static final String MORE = "";
 
     private final Invocation invocation;
     private final Cluster cluster;
@@ -49,6 +47,7 @@ public final class KeyReader {
     }
 
     /// The key that equals the prefix.
+    @Override
     public GetResponse key() throws CommandException, RequestException {
         Bytes key = keys.prefix();
         try {
@@ -67,6 +66,7 @@ public final class KeyReader {
         }
     }
 
+    @Override
     public CountResponse count() throws RequestException {
         try {
             return store.count(keys);
@@ -76,24 +76,8 @@ public final class KeyReader {
         }
     }
 
-    public void forEach(long limit, Consumer<KeyValue> visitor) throws RequestException {
-        pages(limit, page -> page.kvs().forEach(visitor));
-    }
-
-    /// Prints one [RangeResponse] with up to `limit` keys.
-    public void printJson(long limit) throws RequestException {
-        try (PagedJson json = new PagedJson(invocation.out(), "kvs")) {
-            json.end(withoutKeys(pages(limit, page -> json.add(withoutKeys(page), page.kvs()))));
-        }
-    }
-
-    private static RangeResponse withoutKeys(RangeResponse page) {
-        return new RangeResponse(page.index(), page.revision(), List.of(), page.next());
-    }
-
-    /// Visits at least one page, and up to `limit` keys, all as of one revision. Stops early if the output is closed.
-    ///
-    /// @return the last page
+    /// All pages are as of one revision. Stops early if the output is closed.
+    @Override
     public RangeResponse pages(long limit, PageVisitor visitor) throws RequestException {
         // on a terminal, the keys themselves show the progress
         boolean showsCount = !invocation.session().isTerminal() && !StandardOutput.isTerminal();
@@ -149,7 +133,7 @@ public final class KeyReader {
         }
     }
 
-    private static KeyValue withoutValue(KeyValue kv) {
+    static KeyValue withoutValue(KeyValue kv) {
         return new KeyValue(kv.key(), Bytes.EMPTY, kv.createRevision(), kv.modRevision(), kv.version(), kv.lease());
     }
 }

@@ -254,6 +254,31 @@ final class KubernetesObjectsIT {
     }
 
     @Test
+    void onePipelineBringsANamespaceBackAsItLastWas() throws Exception {
+        try (KubernetesStore store = new KubernetesStore(dir); BackgroundProcess _ = store.startControllers()) {
+            store.pipeToKubectl("""
+                    ---
+                    {apiVersion: v1, kind: Namespace, metadata: {name: demo}}
+                    ---
+                    {apiVersion: v1, kind: Secret, metadata: {name: db, namespace: demo}, stringData: {password: old}}
+                    """, "apply", "--filename=-");
+            String since = Long.toString(store.revision());
+            store.kubectl("patch", "--namespace=demo", "secret/db", "--patch={\"stringData\":{\"password\":\"rotated\"}}");
+            store.kubectl("create", "--namespace=demo", "configmap", "late", "--from-literal=a=b");
+            String[] read = {"get", "--namespace=demo", "secret/db", "configmap/late", "--output=json"};
+            List<JsonNode> before = objects(store.kubectl(read));
+            store.kubectl("delete", "namespace/demo");
+            store.raftctl("compact", Long.toString(store.revision()));
+
+            assertThat(store.raftctl("history", "--prefix", "/registry/", "--since", since, "--deleted"))
+                    .contains("/registry/secrets/demo/db", "/registry/configmaps/demo/late", "/registry/namespaces/demo");
+            store.pipeToKubectl(store.raftctl("get", "--prefix", "/registry/", "--at", "before-deletion", "--since", since, "--decode", "yaml",
+                    "--for-apply"), "apply", "--filename=-");
+            ObjectDifference.assertOnly(List.of(), content(objects(store.kubectl(read))), content(before));
+        }
+    }
+
+    @Test
     void kubectlAppliesEveryDeletedObject() throws Exception {
         try (KubernetesStore store = new KubernetesStore(dir)) {
             KubernetesFixtures fixtures = new KubernetesFixtures(store);

@@ -43,12 +43,12 @@ final class KubernetesStore implements AutoCloseable {
         }
     }
 
-    /// Starts the controllers of tokens and Jobs.
+    /// Starts the controllers of tokens, Jobs and namespaces.
     BackgroundProcess startControllers() throws IOException {
         KubernetesTools.assumeInstalled("kube-controller-manager");
         return new BackgroundProcess(List.of("kube-controller-manager", "--kubeconfig=" + dir.resolve("kubeconfig"), "--secure-port=0",
                 "--leader-elect=false", "--service-account-private-key-file=" + dir.resolve("signing.key"),
-                "--controllers=serviceaccount-token-controller,job-controller"));
+                "--controllers=serviceaccount-token-controller,job-controller,namespace-controller"));
     }
 
     /// Runs `kubectl`, which must succeed, and returns its output.

@@ -9,15 +9,19 @@ import dev.raftd.api.RangeResponse;
 import dev.raftd.api.TxnResponse.OperationOutput;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.service.KeySpan;
-import dev.raftd.ctl.client.service.KvOperation;
 import dev.raftd.ctl.client.service.KvOperation.GetKeys;
 import dev.raftd.ctl.client.service.KvOperation.KeyDetail;
 import dev.raftd.ctl.client.service.KvOperation.KeyOrder;
+import dev.raftd.ctl.client.service.KvOperation;
 import dev.raftd.ctl.client.service.TxnAnswer;
 import dev.raftd.ctl.kv.AtOption;
 import dev.raftd.ctl.kv.DecodedOutput;
+import dev.raftd.ctl.kv.DeletedKeys.FoundKeys;
+import dev.raftd.ctl.kv.DeletedKeys;
 import dev.raftd.ctl.kv.KeyReader;
+import dev.raftd.ctl.kv.KeySource;
 import dev.raftd.ctl.kv.PrefixOption;
+import dev.raftd.ctl.kv.SinceOption;
 import dev.raftd.ctl.kv.SingleOperation;
 import dev.raftd.ctl.output.PagedJson;
 import dev.raftd.ctl.session.CommandException;
@@ -45,7 +49,9 @@ import picocli.CommandLine.TypeConversionException;
         "Prints the value of a key and a newline. On a terminal, a value that is not printable text is quoted.",
         "With --prefix, prints all keys that start with PREFIX and their values, one per line.",
         "With END, prints the keys from KEY up to but excluding END in the same way."}, footer = {"",
-                "Example: raftctl get KEY --at 1h --decode yaml --for-apply | kubectl apply -f -"})
+                "'--at before-deletion' prints a deleted key as it last was. With --prefix and",
+                "--since, it prints all keys that were deleted since then.", "",
+                "Example: raftctl get KEY --at before-deletion --decode yaml --for-apply"})
 public final class GetCommand implements Callable<Integer> {
     private final Invocation invocation;
 
@@ -95,6 +101,9 @@ public final class GetCommand implements Callable<Integer> {
     @Mixin
     private AtOption at = new AtOption();
 
+    @Mixin
+    private SinceOption since = new SinceOption();
+
     @Option(names = "--decode", paramLabel = "json|yaml", description = "Print a Kubernetes object, or any JSON, as kubectl does.")
     private @Nullable String decode;
 
@@ -127,6 +136,12 @@ public final class GetCommand implements Callable<Integer> {
             throw CommandException.usage("usage", (at.usesArchive() ? "--at" : "--decode") + " reads one key, or a prefix in key order",
                     "remove END, --from-key, --sort-by, --order and -w json");
         }
+        if (since.isGiven() && !at.isBeforeDeletion()) {
+            throw CommandException.usage("usage", "--since needs --at " + DeletedKeys.MOMENT, "add that, or use 'raftctl history' to list changes");
+        }
+        if (at.isBeforeDeletion()) {
+            return print(deletedKeys(keys.key(), isSerializable), detail);
+        }
         GetKeys get = new GetKeys(keys, at.revision(invocation), limit, isSerializable, detail, keyOrder);
         if (isSorted || (invocation.isEtcdctlJson() && (keys.isSingleKey() || count))) {
             return SingleOperation.run(invocation, get, values());
@@ -134,11 +149,32 @@ public final class GetCommand implements Callable<Integer> {
         if (invocation.isEtcdctlJson()) {
             return getRangeAsEtcdctl(get);
         }
-        KeyReader reader = new KeyReader(invocation, get.selection(get.revision()), at.usesArchive());
-        if (decode != null) {
-            return getDecoded(reader, get.revision());
+        try {
+            return print(new KeyReader(invocation, get.selection(get.revision()), at.usesArchive()), detail);
+        } catch (RequestException e) {
+            throw decode != null && get.revision() != 0 && !at.usesArchive() && e.is(ErrorCode.REVISION_COMPACTED)
+                    ? e.reworded(e.problem().detail(), "use --at instead of --rev to read the archive")
+                    : e;
         }
-        return isRange() ? getRange(reader, detail) : getKey(reader.key());
+    }
+
+    private KeySource deletedKeys(Bytes key, boolean isSerializable) throws CommandException, RequestException {
+        if (prefix != null && !since.isGiven()) {
+            throw CommandException.usage("usage", "--at " + DeletedKeys.MOMENT + " with --prefix needs --since",
+                    "add a moment before the deletions, such as --since '1 hour ago'");
+        }
+        FoundKeys found = prefix == null
+                ? DeletedKeys.one(invocation, key, since.revision(invocation), isSerializable)
+                : DeletedKeys.withPrefix(invocation, key, since.revision(invocation), isSerializable);
+        return forApply ? found.inOrderOfCreation() : keysOnly && prefix != null ? found.withoutValues() : found;
+    }
+
+    private int print(KeySource keys, KeyDetail detail) throws CommandException, RequestException {
+        if (decode != null) {
+            DecodedOutput output = new DecodedOutput(invocation, decode.equals("yaml"), forApply);
+            return isRange() ? output.list(keys, keysMax()) : output.one(keys.key().kv());
+        }
+        return isRange() ? getRange(keys, detail) : getKey(keys.key());
     }
 
     private KeySpan keys() {
@@ -207,23 +243,12 @@ public final class GetCommand implements Callable<Integer> {
         }
     }
 
-    private int getDecoded(KeyReader reader, long revision) throws CommandException, RequestException {
-        DecodedOutput output = new DecodedOutput(invocation, "yaml".equals(decode), forApply);
-        try {
-            return prefix != null ? output.list(reader, keysMax()) : output.one(reader.key().kv());
-        } catch (RequestException e) {
-            throw revision != 0 && !at.usesArchive() && e.is(ErrorCode.REVISION_COMPACTED)
-                    ? e.reworded(e.problem().detail(), "use --at instead of --rev to read the archive")
-                    : e;
-        }
-    }
-
-    private int getRange(KeyReader reader, KeyDetail detail) throws RequestException {
+    private int getRange(KeySource reader, KeyDetail detail) throws RequestException {
         if (count) {
             return invocation.show(reader.count(), KeyValueView::count);
         }
         if (invocation.isJson()) {
-            reader.printJson(keysMax());
+            reader.printJson(keysMax(), invocation.out());
         } else {
             ValueText values = values();
             reader.pages(keysMax(), page -> KeyValueView.lines(page.kvs(), detail, values, invocation.out()));

@@ -62,7 +62,7 @@ public final class LsCommand implements Callable<Integer> {
         KeySelection keys = new KeySelection(Bytes.utf8(prefix.orArgument(argument)), at.revision(invocation), serializable, false);
         KeyReader reader = new KeyReader(invocation, keys, at.usesArchive());
         if (invocation.isJson()) {
-            reader.printJson(limit);
+            reader.printJson(limit, invocation.out());
             return ExitCode.OK;
         }
         LineOutput out = invocation.out();
