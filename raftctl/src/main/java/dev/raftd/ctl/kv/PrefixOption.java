@@ -16,8 +16,10 @@ public final class PrefixOption {
     private @Nullable String value;
 
     /// Whether the option has the prefix as its value, so that the command's first argument is free for something else.
-    public boolean hasValue() {
-        return value != null && !value.equals(SWITCH);
+    ///
+    /// @param mayBeKey whether that argument may be a key, as in etcdctl's `--prefix=true KEY`
+    public boolean hasValue(boolean mayBeKey) {
+        return value != null && !value.equals(SWITCH) && !(mayBeKey && (value.equals("true") || value.equals("false")));
     }
 
     /// For a command whose first argument is a key unless `--prefix` is given.

@@ -161,6 +161,13 @@ class CommandsTest {
         assertThat(run("watch", "--prefix", "a", "reload").err()).contains("put -- before a command");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--prefix a", "--prefix=a", "a --prefix", "--prefix=true a", "--prefix a -- true", "a --prefix -- true"})
+    void watchAcceptsEverySpellingOfAPrefix(String words) {
+        run(("watch " + words).split(" ", -1));
+        assertThat(member.requests()).extracting(request -> String.valueOf(request.getTarget())).containsExactly("/v1/watch?prefix=a");
+    }
+
     @Test
     void memberIdsMayBeHexadecimalAsEtcdctlPrintsThem() {
         run("member", "promote", "43fa4849089a059d");

@@ -159,14 +159,14 @@ public final class WatchCommand implements Callable<Integer> {
 
     /// In `watch --prefix P -- COMMAND`, picocli has taken the command's name for KEY.
     private void takePrefix() throws CommandException {
-        isPrefixTheOptionsValue = prefixOption.hasValue() && name != null && CommandSeparator.wordsAfter(spec) > command.size();
+        isPrefixTheOptionsValue = prefixOption.hasValue(name != null && CommandSeparator.wordsAfter(spec) <= command.size());
         if (isPrefixTheOptionsValue && name != null) {
             command.addFirst(name);
             name = null;
         }
         String given = prefixOption.orKey(name);
         prefix = given != null;
-        name = given != null && (name != null || prefixOption.hasValue()) ? given : name;
+        name = given != null && (name != null || isPrefixTheOptionsValue) ? given : name;
     }
 
     /// As for etcdctl, a second word before `--` is the end of a range, and an empty one is none.
