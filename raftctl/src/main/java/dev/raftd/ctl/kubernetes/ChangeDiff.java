@@ -10,6 +10,7 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.ChangeAuthors.ChangeAuthor;
 import dev.raftd.api.KeyChange;
 import dev.raftd.ctl.kubernetes.JsonDiff.Difference;
+import dev.raftd.ctl.view.StoredObject;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -27,8 +28,14 @@ public record ChangeDiff(Bytes key, long revision, String event, List<FieldChang
         @Nullable String manager, @Nullable String subresource, @Nullable String error, @Nullable ChangeAuthor author) {
     private static final JsonNode MASKED = NODES.textNode("(masked)");
     private static final Set<String> OPEN_FIELDS_OF_SECRET = Set.of("apiVersion", "kind", "type", "immutable");
-    /// Text that may be a damaged object, and so a Secret.
-    private static final Pattern LIKE_AN_OBJECT = Pattern.compile("^k8s:enc:|^[\\s\uFEFF]*\\{|\"Secret\"|[\\p{Cntrl}&&\\S]");
+    /// Annotations in which kubectl, kapp, Rancher and Banzai Cloud's operators keep a copy of the whole object.
+    private static final Set<String> COPY_ANNOTATIONS = Set.of("kubectl.kubernetes.io/last-applied-configuration", "kapp.k14s.io/original",
+            "objectset.rio.cattle.io/applied", "banzaicloud.com/last-applied");
+    private static final Bytes SECRETS = Bytes.utf8("/registry/secrets/");
+    /// The start of JSON, or the control characters of a binary format.
+    private static final Pattern LIKE_AN_OBJECT = Pattern.compile("^[\\s\uFEFF]*\\{|[\\p{Cntrl}&&\\S]");
+    /// Damage may have hit any one of these marks, and an API server may use another prefix.
+    private static final Pattern LIKE_KUBERNETES = Pattern.compile("/registry/|/secrets/|apiVersion|Secret\\b");
 
     /// @param path    empty for the whole value
     /// @param before  null if the field was absent, like `after`
@@ -50,11 +57,11 @@ public record ChangeDiff(Bytes key, long revision, String event, List<FieldChang
         } catch (UndecodableException e) {
             return new ChangeDiff(change.key(), change.revision(), event, List.of(), false, null, null, e.reason(), author);
         }
+        boolean masks = !showsSecrets && (mayBeSecret(change.key(), before) || mayBeSecret(change.key(), after));
         // all fields of a whole object would bury the changes
         boolean isWholeObject = previous == null && StoredValue.isObject(after);
-        List<Difference> found = isWholeObject ? List.of() : JsonDiff.between(withoutBookkeeping(before), withoutBookkeeping(after));
+        List<Difference> found = isWholeObject ? List.of() : differences(orText(previous, before, after), orText(value, after, before));
         JsonNode entry = event.equals("exists") ? MissingNode.getInstance() : ManagedFields.explain(before, after, found, writtenAt);
-        boolean masks = !showsSecrets && (isSecret(before) || isSecret(after));
         return new ChangeDiff(change.key(), change.revision(), event,
                 found.stream().limit(JsonDiff.DIFFERENCES_MAX).map(each -> shown(each, masks && !isOpenInSecret(each.path()))).toList(),
                 found.size() > JsonDiff.DIFFERENCES_MAX, entry.path("manager").textValue(), entry.path("subresource").textValue(), null,
@@ -68,11 +75,28 @@ public record ChangeDiff(Bytes key, long revision, String event, List<FieldChang
             JsonNode decoded = StoredValue.decode(value);
             return decoded.isContainerNode() || text == null ? decoded : NODES.textNode(text);
         } catch (UndecodableException e) {
-            if (text == null || LIKE_AN_OBJECT.matcher(text).find()) {
+            if (text == null || StoredObject.Encrypted.of(value) != null || value.startsWith(StoredObject.PROTOBUF_MAGIC)) {
                 throw new UndecodableException(subject + e.reason(), e.next());
             }
             return NODES.textNode(text);
         }
+    }
+
+    /// JSON is compared as text if the other version is text, so that the diff shows where it was broken or repaired.
+    private static JsonNode orText(@Nullable Bytes value, JsonNode decoded, JsonNode other) {
+        String text = value != null && other.isTextual() && !value.startsWith(StoredObject.PROTOBUF_MAGIC) ? value.asUtf8() : null;
+        return text == null ? decoded : NODES.textNode(text);
+    }
+
+    /// A copy of the object repeats the other differences, so it is shown only if there are none.
+    private static List<Difference> differences(JsonNode before, JsonNode after) {
+        List<Difference> all = JsonDiff.between(withoutBookkeeping(before), withoutBookkeeping(after));
+        List<Difference> others = all.stream().filter(each -> !isCopyOfObject(each.path())).toList();
+        return others.isEmpty() || all.size() > JsonDiff.DIFFERENCES_MAX ? all : others;
+    }
+
+    private static boolean isCopyOfObject(FieldPath path) {
+        return path.name(0).equals("metadata") && path.name(1).equals("annotations") && COPY_ANNOTATIONS.contains(path.name(2));
     }
 
     private static JsonNode withoutBookkeeping(JsonNode value) {
@@ -84,8 +108,13 @@ public record ChangeDiff(Bytes key, long revision, String event, List<FieldChang
         return copy.set("metadata", metadata.remove(List.of("managedFields", "resourceVersion")));
     }
 
-    private static boolean isSecret(JsonNode value) {
-        return StoredValue.groupKind(value).equals("Secret");
+    private static boolean mayBeSecret(Bytes key, JsonNode value) {
+        if (key.startsWith(SECRETS) || StoredValue.groupKind(value).equals("Secret")) {
+            return true;
+        }
+        String text = value.textValue();
+        return text != null && (text.contains("\"Secret\"")
+                || (LIKE_AN_OBJECT.matcher(text).find() && LIKE_KUBERNETES.matcher(key + " " + text).find()));
     }
 
     /// Annotations are closed, because `kubectl apply` and other tools copy the whole Secret into one.

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class DiffView {
     /// A string that cannot be mistaken for a value of another type, and needs no quotes.
     private static final Pattern WORD = Pattern.compile("(?!(true|false|null)$)[A-Za-z/][!-~]*");
-    /// Of two longer strings, only the part that differs is shown.
+    /// Of two longer strings, only the parts that differ are shown.
     private static final int LONG_CHARACTERS = 120;
     private static final int CONTEXT_CHARACTERS = 30;
     /// Strings with this many lines are compared line by line. A line break at the end makes one more.
@@ -46,7 +46,7 @@ public final class DiffView {
         List<JsonNode> before = lines(change.before());
         List<JsonNode> after = lines(change.after());
         if (before.size() < LINES_MIN || after.size() < LINES_MIN) {
-            out.line(Printable.line(start + " " + arrow(change.before(), change.after(), change.isMasked())));
+            arrows(change.before(), change.after(), change.isMasked()).forEach(arrow -> out.line(Printable.line(start + " " + arrow)));
             return;
         }
         out.line(Printable.line(start));
@@ -54,7 +54,8 @@ public final class DiffView {
             JsonNode earlier = i == Alignment.NONE ? null : before.get(i);
             JsonNode later = j == Alignment.NONE ? null : after.get(j);
             if (!Objects.equals(earlier, later)) {
-                out.line(Printable.line("    line " + ((later == null ? i : j) + 1) + ": " + arrow(earlier, later, false)));
+                String label = "    line " + ((later == null ? i : j) + 1) + ": ";
+                arrows(earlier, later, false).forEach(arrow -> out.line(Printable.line(label + arrow)));
             }
         });
     }
@@ -66,12 +67,13 @@ public final class DiffView {
                 : List.of();
     }
 
-    private static String arrow(@Nullable JsonNode before, @Nullable JsonNode after, boolean isMasked) {
+    private static List<String> arrows(@Nullable JsonNode before, @Nullable JsonNode after, boolean isMasked) {
         if (before instanceof TextNode earlier && after instanceof TextNode later
                 && Math.min(earlier.textValue().length(), later.textValue().length()) > LONG_CHARACTERS) {
-            return excerpts(earlier.textValue(), later.textValue());
+            return Hunks.of(earlier.textValue(), later.textValue(), CONTEXT_CHARACTERS).stream()
+                    .map(hunk -> excerpts(hunk.before(), hunk.after())).toList();
         }
-        return text(before, isMasked) + " → " + text(after, isMasked);
+        return List.of(text(before, isMasked) + " → " + text(after, isMasked));
     }
 
     private static String text(@Nullable JsonNode value, boolean isMasked) {

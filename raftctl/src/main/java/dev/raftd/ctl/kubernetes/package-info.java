@@ -6,7 +6,7 @@
 ///
 /// 1. Any client can write a value. Decoding has limits for depth and size, and all output escapes control characters.
 /// 2. No field is dropped: one that the schemas lack appears under its number.
-/// 3. A diff shows a Secret's values only on request, and never the bytes of a value that it cannot decode.
+/// 3. A diff shows a Secret's values only on request, also if it is damaged. It never shows binary data that it cannot decode.
 /// 4. Other commands load no class of this package. It is therefore no part of the training for the start-up cache.
 ///
 /// Threads: [ObjectPrinter] is confined to one thread. The rest is immutable or lives for one call.

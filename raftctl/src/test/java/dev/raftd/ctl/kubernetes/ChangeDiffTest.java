@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ChangeDiffTest {
@@ -214,9 +216,46 @@ class ChangeDiffTest {
         for (String other : List.of("text", "[]", "{}", "{'data': {'a': 'hidden2'}}", secret.substring(0, secret.length() - 1))) {
             assertThat(text(change(secret, other), false) + text(change(other, secret), false)).doesNotContain("hidden");
         }
-        assertThat(text(change(null, "\0\0\0\0" + secret.substring(4)), false)).contains("cannot compare").doesNotContain("hidden");
+        assertThat(text(change(null, "\0\0\0\0" + secret.substring(4)), false)).contains("(masked)").doesNotContain("hidden");
         Bytes truncated = Bytes.of(Arrays.copyOf(stored("Secret").array(), 300));
         assertThat(text(new KeyChange(KEY, stored("Secret"), 9, 2, null, truncated), false))
                 .isEqualTo("changed  revision 9\n  cannot compare: the previous value is damaged protobuf\n");
+    }
+
+    @Test
+    void textIsMaskedIfItsKeyOrAnyMarkSuggestsADamagedSecret() {
+        String truncated = "{'apiVersion': 'v1', 'data': {'a': 'hidden";
+        assertThat(lines(truncated, truncated + "2")).containsExactly("(value): (masked) → (masked)");
+        assertThat(text(change(truncated, truncated + "2"), true)).contains("hidden2");
+        assertThat(lines(null, "k9s\0\n\2v1\22\6Secret\22hidden")).containsExactly("(value): (none) → (masked)");
+        for (String key : List.of("/registry/secrets/a/b", "/registry/other/a", "/custom/secrets/a/b")) {
+            assertThat(text(new KeyChange(Bytes.utf8(key), value("{'data': {'a': 'hidden"), 9, 1, null, null), false)).contains("(masked)");
+        }
+        KeyChange withoutKind = new KeyChange(Bytes.utf8("/registry/secrets/a/b"), value("{'data': {'a': 'hidden'}}"), 9, 1, null, null);
+        assertThat(text(withoutKind, false)).contains("data.a: (none) → (masked)");
+    }
+
+    @Test
+    void textThatOnlyResemblesJsonIsComparedAsText() {
+        assertThat(lines("{{ .A }} x", "{{ .A }} y")).containsExactly("(value): \"{{ .A }} x\" → \"{{ .A }} y\"");
+        assertThat(lines("\u001b[1ma", "b")).containsExactly("(value): \"\\u001B[1ma\" → b");
+        assertThat(lines("{\n'a': 1,\n'b': 2\n}", "{\n'a': 1\n'b': 2\n}")).containsExactly("(value):",
+                "line 2: \"\\\"a\\\": 1,\" → \"\\\"a\\\": 1\"");
+    }
+
+    @Test
+    void aCopyOfTheObjectIsShownOnlyIfNothingElseHasChanged() {
+        String applied = "{'apiVersion': 'v1', 'kind': 'A', 'spec': 'SPEC', "
+                + "'metadata': {'annotations': {'kubectl.kubernetes.io/last-applied-configuration': 'COPY'}}}";
+        assertThat(lines(applied, applied.replace("SPEC", "new").replace("COPY", "new"))).containsExactly("spec: SPEC → new");
+        assertThat(lines(applied, applied.replace("COPY", "new")))
+                .containsExactly("metadata.annotations[\"kubectl.kubernetes.io/last-applied-configuration\"]: COPY → new");
+    }
+
+    @Test
+    void showsEachOfTwoDistantChangesInALongLine() {
+        String text = IntStream.range(100, 400).mapToObj(i -> "option" + i + "=on").collect(Collectors.joining(","));
+        assertThat(lines(text, text.replace("105=on", "105=off").replace("395=on", "395=off"))).hasSize(2)
+                .allSatisfy(line -> assertThat(line).hasSizeLessThan(160).containsPattern("(105|395)=on.* → .*\\1=off"));
     }
 }
