@@ -2,8 +2,10 @@ package dev.raftd.ctl.client;
 
 import dev.raftd.api.NoDelaySocketFactory;
 import java.io.FilterInputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
@@ -52,6 +54,11 @@ final class ClockedNetwork extends NoDelaySocketFactory implements Dns {
         public InputStream getInputStream() throws IOException {
             return new ClockedInput(super.getInputStream());
         }
+
+        @Override
+        public OutputStream getOutputStream() throws IOException {
+            return new ClockedOutput(super.getOutputStream());
+        }
     }
 
     /// OkHttp and TLS only read into arrays.
@@ -65,6 +72,23 @@ final class ClockedNetwork extends NoDelaySocketFactory implements Dns {
             clock.waitStarted();
             try {
                 return in.read(bytes, offset, length);
+            } finally {
+                clock.waitEnded();
+            }
+        }
+    }
+
+    /// A large request to a member that hangs waits in a write.
+    private final class ClockedOutput extends FilterOutputStream {
+        ClockedOutput(OutputStream out) {
+            super(out);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            clock.waitStarted();
+            try {
+                out.write(bytes, offset, length);
             } finally {
                 clock.waitEnded();
             }

@@ -7,6 +7,8 @@ import dev.raftd.api.Problem;
 import dev.raftd.ctl.client.ApiRequest.Safety;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Sends each request to the endpoint that answered last. If that fails or is slow, tries the others in turn, as long as a retry is safe
-/// and may help.
+/// Sends each request to the endpoint that answered last. If that fails, hangs or is slow, tries the others in turn, as long as a retry is
+/// safe and may help.
 final class Failover {
     /// Errors after which another member may still serve the request.
     private static final Set<String> RETRIABLE_ERRORS = Stream
@@ -71,25 +73,53 @@ final class Failover {
     /// @param timeout the opener's time limit, for the error message
     <T> T open(StreamOpener<T> request, Duration timeout) throws RequestException {
         Failures failures = new Failures();
-        int first = preferred.get();
-        for (int i = 0; i < endpoints.size(); i++) {
-            int position = (first + i) % endpoints.size();
+        for (Endpoint endpoint : responsiveFirst()) {
             try {
-                T opened = request.open(endpoints.get(position));
-                preferred.set(position);
+                T opened = request.open(endpoint);
+                prefer(endpoint);
                 return opened;
             } catch (TlsException e) {
-                failures.addTlsFailure(endpoints.get(position), e.reason(), e.next());
+                failures.addTlsFailure(endpoint, e.reason(), e.next());
             } catch (IOException e) {
-                failures.add(endpoints.get(position), FailureReasons.of(e, timeout));
+                failures.add(endpoint, FailureReasons.of(e, timeout));
             } catch (RequestException e) {
                 if (e.kind() != RequestException.RequestFailure.REFUSED) {
                     throw e;
                 }
-                failures.addRefusal(endpoints.get(position), e.problem(), Safety.READ);
+                failures.addRefusal(endpoint, e.problem(), Safety.READ);
             }
         }
         throw failures.toException(Safety.READ);
+    }
+
+    /// The endpoints in the order in which to try them.
+    private List<Endpoint> inTurn() {
+        List<Endpoint> order = new ArrayList<>(endpoints);
+        Collections.rotate(order, -preferred.get());
+        return order;
+    }
+
+    private void prefer(Endpoint endpoint) {
+        preferred.set(endpoints.indexOf(endpoint));
+    }
+
+    private static void moveToFront(List<Endpoint> order, Endpoint endpoint) {
+        order.remove(endpoint);
+        order.addFirst(endpoint);
+    }
+
+    /// A stream lasts long and can be expensive to start, so it is worth a probe, and is never opened twice at once.
+    private List<Endpoint> responsiveFirst() throws RequestException {
+        List<Endpoint> order = inTurn();
+        if (order.size() > 1) {
+            try (HangDetector detector = new HangDetector(transport, order.getFirst(), order.subList(1, order.size()))) {
+                moveToFront(order, detector.await());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw RequestException.interrupted(false);
+            }
+        }
+        return order;
     }
 
     /// A forwarding copy refuses a write with an id, so the write is then sent once without it.
@@ -130,41 +160,40 @@ final class Failover {
     private <T> T sendInTurn(ApiRequest<T> request, long deadlineNanos) throws RequestException {
         Failures failures = new Failures();
         failures.changesMembers = request.target().startsWith(Paths.MEMBERS);
-        int first = preferred.get();
-        for (int i = 0; i < endpoints.size(); i++) {
-            int position = (first + i) % endpoints.size();
+        for (Endpoint endpoint : inTurn()) {
             long leftNanos = deadlineNanos - System.nanoTime();
             if (leftNanos <= 0) {
                 break;
             }
-            Attempt<T> attempt = transport.attempt(endpoints.get(position), request, Duration.ofNanos(leftNanos));
+            Attempt<T> attempt = transport.attempt(endpoint, request, Duration.ofNanos(leftNanos));
             if (attempt instanceof Attempt.Answered<T>(T answer)) {
-                preferred.set(position);
+                prefer(endpoint);
                 return answer;
             }
-            failures.add(endpoints.get(position), attempt, request.safety());
+            failures.add(endpoint, attempt, request.safety());
         }
         throw failures.toException(request.safety());
     }
 
-    private record EndpointAttempt<T>(int position, Attempt<T> attempt) {}
+    private record EndpointAttempt<T>(Endpoint endpoint, Attempt<T> attempt) {}
 
-    /// Also tries the next endpoint when an attempt has used its share of the time. The slow attempt continues until the deadline, because
-    /// a member without a leader waits for an election before it answers `no_leader`.
+    /// Also tries the next endpoint when a member hangs, or an attempt has used its share of the time. The slow attempt continues until the
+    /// deadline, because a member without a leader waits for an election before it answers `no_leader`.
     private <T> T sendHedged(ApiRequest<T> request, long deadlineNanos, ParallelRequests<EndpointAttempt<T>> attempts)
             throws RequestException, InterruptedException {
         Failures failures = new Failures();
-        int first = preferred.get();
-        for (int i = 0;; i++) {
+        List<Endpoint> untried = inTurn();
+        while (true) {
             long leftNanos = deadlineNanos - System.nanoTime();
             EndpointAttempt<T> done;
-            if (i < endpoints.size() && leftNanos > 0) {
-                int position = (first + i) % endpoints.size();
-                attempts.start(() -> new EndpointAttempt<>(position,
-                        transport.attempt(endpoints.get(position), request, Duration.ofNanos(leftNanos))));
-                long shareNanos = leftNanos / (endpoints.size() - i);
+            if (!untried.isEmpty() && leftNanos > 0) {
+                Endpoint endpoint = untried.removeFirst();
+                attempts.start(() -> new EndpointAttempt<>(endpoint, transport.attempt(endpoint, request, Duration.ofNanos(leftNanos))));
+                if (untried.isEmpty()) {
+                    continue;
+                }
                 done = hedgeWindow == null
-                        ? attempts.poll(shareNanos)
+                        ? awaitShare(attempts, leftNanos / (untried.size() + 1), endpoint, untried)
                         : transport.clock().await(hedgeWindow.dividedBy(endpoints.size()), attempts::poll);
             } else if (attempts.hasPending()) {
                 done = attempts.take();
@@ -175,14 +204,45 @@ final class Failover {
                 continue;
             }
             if (done.attempt instanceof Attempt.Answered<T>(T answer)) {
-                preferred.set(done.position);
+                prefer(done.endpoint);
                 return answer;
             }
             if (request.isRefusedForId(done.attempt)) {
-                preferred.set(done.position);
+                prefer(done.endpoint);
             }
             failures.hasRunningAttempt = attempts.hasPending();
-            failures.add(endpoints.get(done.position), done.attempt, request.safety());
+            failures.add(done.endpoint, done.attempt, request.safety());
+        }
+    }
+
+    /// Returns null when the next endpoint is due. If the current one hangs, one that responds becomes the next.
+    private <T> @Nullable T awaitShare(ParallelRequests<T> attempts, long shareNanos, Endpoint current, List<Endpoint> untried)
+            throws InterruptedException {
+        long endNanos = System.nanoTime() + shareNanos;
+        long suspicionNanos = transport.clock().nanos() + HangDetector.DELAY_NANOS;
+        HangDetector detector = null;
+        try {
+            Endpoint chosen = null;
+            while (chosen == null && endNanos - System.nanoTime() > 0) {
+                T done = attempts.poll(HangDetector.POLL_NANOS);
+                if (done != null) {
+                    return done;
+                }
+                if (detector != null) {
+                    chosen = detector.poll(0);
+                } else if (transport.clock().nanos() >= suspicionNanos) {
+                    detector = new HangDetector(transport, current, untried);
+                }
+            }
+            if (chosen == null || chosen.equals(current)) {
+                return attempts.poll(endNanos - System.nanoTime());
+            }
+            moveToFront(untried, chosen);
+            return null;
+        } finally {
+            if (detector != null) {
+                detector.close();
+            }
         }
     }
 
@@ -237,9 +297,11 @@ final class Failover {
         private void addRefusal(Endpoint endpoint, Problem problem, Safety safety) throws RequestException {
             boolean unknown = problem.outcome() == Outcome.UNKNOWN;
             add(endpoint, problem.code());
-            // the write can be sent without its id only if the running attempts are refused, too
-            boolean awaitsOthers = hasRunningAttempt && problem.code().equals(ErrorCode.NOT_REPEATABLE.toString());
-            if (!(awaitsOthers || RETRIABLE_ERRORS.contains(problem.code())) || (unknown && safety == Safety.WRITE)) {
+            boolean isRetriable = RETRIABLE_ERRORS.contains(problem.code());
+            // a write is known to be refused only if the running attempts are refused, too
+            boolean awaitsOthers = hasRunningAttempt && safety != Safety.READ && !isRetriable
+                    && !Attempt.RefusedRequest.settlesEarlierAttempts(problem);
+            if (!(awaitsOthers || isRetriable) || (unknown && safety == Safety.WRITE)) {
                 throw mayBeApplied() && !Attempt.RefusedRequest.settlesEarlierAttempts(problem) && safety != Safety.READ
                         ? outcomeUnknown()
                         : RequestException.refused(problem);

@@ -11,6 +11,8 @@
 /// 3. An answer that does not match the API's JSON format is reported as lost, with a reason.
 /// 4. Credentials go only to an endpoint that the user has named, or that has proven to be a member; see [Authorization].
 ///
+/// [Failover] repeats a slow request early only if [HangDetector] finds that its member hangs.
+///
 /// The clients in [dev.raftd.ctl.client.service] build the requests.
 ///
 /// This package never prints, chooses exit statuses, follows redirects or uses a proxy.

@@ -21,6 +21,7 @@ import dev.raftd.ctl.client.service.KeyWatch;
 import dev.raftd.ctl.client.service.MemberClient;
 import dev.raftd.ctl.client.service.MembershipChange;
 import dev.raftd.ctl.client.service.SnapshotClient;
+import dev.raftd.ctl.command.SlowClock;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -46,7 +47,7 @@ class ClusterTest {
 
     private final FakeMember one = new FakeMember();
     private final FakeMember two = new FakeMember();
-    private final MemberConnections transport = new MemberConnections();
+    private final MemberConnections transport = new MemberConnections(ClientSecurity.NONE, SlowClock::nanos);
 
     @AfterEach
     void close() {

@@ -1,14 +1,15 @@
 package dev.raftd.ctl.client;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.raftd.TestPorts;
 import dev.raftd.api.ApiJson;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.MembershipProof;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.Paths;
 import dev.raftd.api.Problem;
 import dev.raftd.api.SessionResponse;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// An HTTP server with prepared responses. Each `METHOD target` has a list of responses, of which the last one repeats. A target without a
 /// query also matches requests with a query that has no responses of its own.
 ///
-/// Requests that open sessions are answered by default and are not part of [#requests].
+/// Probes for a hang and requests that open sessions are answered by default and are not part of [#requests].
 public final class FakeMember implements AutoCloseable {
     private static final ObjectMapper JSON = ApiJson.strict();
 
@@ -41,6 +42,7 @@ public final class FakeMember implements AutoCloseable {
     private final Map<String, List<MockResponse>> answers = new HashMap<>();
     private final Map<String, Runnable> actions = new ConcurrentHashMap<>();
     private final List<RecordedRequest> requests = new CopyOnWriteArrayList<>();
+    private volatile Runnable probeAction = () -> {};
 
     public FakeMember() {
         this(0);
@@ -61,6 +63,10 @@ public final class FakeMember implements AutoCloseable {
         server.setDispatcher(new Dispatcher() {
             @Override
             public MockResponse dispatch(RecordedRequest request) {
+                if (request.getTarget().equals(Paths.VERSION) && request.getHeaders().get(MembershipProof.CHALLENGE_HEADER) == null) {
+                    probeAction.run();
+                    return new MockResponse.Builder().code(200).build();
+                }
                 return answer(request);
             }
         });
@@ -145,6 +151,11 @@ public final class FakeMember implements AutoCloseable {
     /// Runs the action when a request for the target arrives, before responding.
     public void when(String target, Runnable action) {
         actions.put(target, action);
+    }
+
+    /// Runs the action when a client probes whether this member hangs, before responding.
+    public void onProbe(Runnable action) {
+        probeAction = action;
     }
 
     public String url() {

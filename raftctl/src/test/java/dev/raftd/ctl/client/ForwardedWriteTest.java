@@ -10,6 +10,7 @@ import dev.raftd.api.Paths;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.ctl.client.RequestException.RequestFailure;
 import dev.raftd.ctl.client.service.KeyClient;
+import dev.raftd.ctl.command.SlowClock;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -22,7 +23,7 @@ class ForwardedWriteTest {
 
     private final FakeMember one = new FakeMember();
     private final FakeMember two = new FakeMember();
-    private final MemberConnections transport = new MemberConnections();
+    private final MemberConnections transport = new MemberConnections(ClientSecurity.NONE, SlowClock::nanos);
     private Duration timeout = Duration.ofMinutes(1);
 
     @AfterEach
