@@ -6,6 +6,7 @@ import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.StandardOutput;
 import dev.raftd.ctl.session.CallerLocale;
+import dev.raftd.ctl.session.MemoryExhaustion;
 import dev.raftd.ctl.session.Session;
 import dev.raftd.text.ProcessText;
 import java.io.BufferedOutputStream;
@@ -39,6 +40,7 @@ public final class Main {
         LineOutput out = new LineOutput(utf8(output), useColour, () -> isTerminal ? TERMINAL_COLUMNS : 0);
         LineOutput err = new LineOutput(utf8(new FileOutputStream(FileDescriptor.err)), useColour,
                 () -> isTerminal && errorsGoToOutput() ? TERMINAL_COLUMNS : 0);
+        Thread.setDefaultUncaughtExceptionHandler(new MemoryExhaustion(err));
         Map<String, String> environment = new HashMap<>(System.getenv());
         CallerLocale.restore(environment);
         // 'watch' sets RAFTCTL_KEY for its command, to any key that a client has written

@@ -3,6 +3,7 @@ package dev.raftd.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.raftd.ctl.client.FakeMember;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +28,17 @@ class MainTest {
         Exit exit = version(ProcessBuilder.Redirect.to(full));
         assertThat(exit.err()).startsWith("raftctl: io: cannot write the output: ").hasLineCount(1);
         assertThat(exit.status()).isEqualTo(74);
+    }
+
+    @Test
+    void aFullHeapEndsWithOneLine() throws Exception {
+        Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx16m", "-cp",
+                System.getProperty("java.class.path"), Main.class.getName(), "-e", FakeMember.closedUrl(), "put", "k", "--file",
+                "/dev/zero")
+                .start();
+        assertThat(new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8)).startsWith("raftctl: out_of_memory: ")
+                .contains("RAFTCTL_JAVA_OPTS=-Xmx").hasLineCount(1);
+        assertThat(process.waitFor()).isEqualTo(70);
     }
 
     @Test

@@ -2,7 +2,7 @@ package dev.raftd.text;
 
 import java.io.IOException;
 
-/// The input is not text in its encoding. The message names the input, the line, the bytes and the next step.
+/// The input is not text in its encoding, or has an endless line. The message names the input, the line, the fault and the next step.
 public final class InvalidTextException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -23,18 +23,24 @@ final class StrictReader extends Reader {
     /// UTF-32LE precedes UTF-16LE, whose mark is a prefix of its own.
     private static final List<Charset> ENCODINGS = List.of(UTF_8, UTF_32LE, UTF_32BE, UTF_16LE, UTF_16BE);
     static final int BLOCK_SIZE = 8192;
+    /// Even a line of nothing but escapes ends here.
+    private static final int LINE_CHARS_MAX = 64 << 20;
 
     private final InputStream in;
     private final String source;
+    private final boolean limitsLines;
     private final ByteBuffer bytes;
     private final CharBuffer chars = CharBuffer.allocate(BLOCK_SIZE).flip();
     private @Nullable CharsetDecoder decoder;
     private boolean atEnd;
     private long charCount;
     private long line = 1;
+    private int lineChars;
+    private int lineBytes;
 
     /// @param blockBytes the most bytes to read at once. Nothing is returned if the first ones that arrive are invalid.
-    StrictReader(InputStream in, String source, int blockBytes) {
+    StrictReader(InputStream in, String source, int blockBytes, boolean limitsLines) {
+        this.limitsLines = limitsLines;
         this.in = in;
         this.source = source;
         bytes = ByteBuffer.allocate(blockBytes).flip();
@@ -85,6 +91,8 @@ final class StrictReader extends Reader {
         bytes.reset();
         charCount = 0;
         line = 1;
+        lineChars = 0;
+        lineBytes = 0;
     }
 
     /// Returns false if the bytes hold no complete character.
@@ -99,6 +107,9 @@ final class StrictReader extends Reader {
                 throw new InvalidTextException(source, line,
                         "the text contains NUL bytes, like UTF-16 without a byte order mark; save it as UTF-8");
             }
+            if (limitsLines) {
+                measure(c);
+            }
             line += c == '\n' ? 1 : 0;
         }
         if (result.isError()) {
@@ -107,6 +118,15 @@ final class StrictReader extends Reader {
             throw new InvalidTextException(source, line, invalid + " is not valid " + strict.charset() + "; save the text as UTF-8");
         }
         return chars.limit(count).hasRemaining();
+    }
+
+    private void measure(char c) throws InvalidTextException {
+        boolean endsLine = c == '\n' || c == '\r';
+        lineChars = endsLine ? 0 : lineChars + 1;
+        lineBytes = endsLine ? 0 : lineBytes + TextInput.bytesMin(c);
+        if (lineBytes > TextInput.REQUEST_BYTES_MAX || lineChars > LINE_CHARS_MAX) {
+            throw new InvalidTextException(source, line, "the line is longer than any request that a member accepts; check the input");
+        }
     }
 
     private void readBlock() throws IOException {

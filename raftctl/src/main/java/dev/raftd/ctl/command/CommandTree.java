@@ -181,6 +181,12 @@ public final class CommandTree implements CommandRunner {
     }
 
     @Override
+    public boolean isCommand(List<String> words) {
+        int index = FileOption.indexOfCommand(words);
+        return index < words.size() && COMMANDS.containsKey(CommandAliases.ALIASES.getOrDefault(words.get(index), words.get(index)));
+    }
+
+    @Override
     public CommandSpec commands() {
         return build(List.of(), null, COMMANDS.keySet()).getCommandSpec();
     }

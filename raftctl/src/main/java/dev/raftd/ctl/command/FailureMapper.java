@@ -4,11 +4,13 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Problem;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.dev.DevFaults;
+import dev.raftd.ctl.output.Excerpt;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.ProblemOutput;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
+import dev.raftd.ctl.session.MemoryExhaustion;
 import dev.raftd.ctl.session.Session;
 import dev.raftd.ctl.session.UnfinishedException;
 import dev.raftd.ctl.shell.SecretWords;
@@ -32,6 +34,8 @@ final class FailureMapper {
     private static final Pattern PICOCLI_NONE_OF = Pattern
             .compile("^Error: Missing required argument \\(specify one of these\\): \\((.*)\\)$");
     private static final Pattern PICOCLI_SEVERAL_OF = Pattern.compile("^Error: (.*) are mutually exclusive \\(specify only one\\)$");
+
+    private static final int MISSPELLING_CHARACTERS_MAX = 100;
 
     private static final Set<String> NOT_FOUND = Set.of(ErrorCode.KEY_NOT_FOUND.toString(), ErrorCode.LEASE_NOT_FOUND.toString(),
             ErrorCode.MEMBER_NOT_FOUND.toString(), ErrorCode.USER_NOT_FOUND.toString(), ErrorCode.ROLE_NOT_FOUND.toString(),
@@ -88,6 +92,9 @@ final class FailureMapper {
             return "";
         }
         String unknown = unmatched.getUnmatched().getFirst();
+        if (unknown.length() > MISSPELLING_CHARACTERS_MAX) {
+            return "";
+        }
         List<String> suggestions = unmatched.getSuggestions().stream()
                 .filter(s -> !unknown.isEmpty() && s.regionMatches(0, unknown, 0, Math.min(2, unknown.length()))).toList();
         return suggestions.isEmpty() ? "" : " (did you mean " + String.join(" or ", suggestions) + "?)";
@@ -125,6 +132,10 @@ final class FailureMapper {
     }
 
     private int reportBug(Exception failure) {
+        OutOfMemoryError exhausted = MemoryExhaustion.causeOf(failure);
+        if (exhausted != null) {
+            throw exhausted;
+        }
         report(ExitCode.BUG, problem("bug", failure.toString(), "report it with the stack trace below"));
         StringWriter trace = new StringWriter();
         failure.printStackTrace(new PrintWriter(trace));
@@ -137,8 +148,10 @@ final class FailureMapper {
     }
 
     private int report(int exitCode, Problem original) {
-        Problem problem = new Problem(original.kind(), original.status(), original.code(), SecretWords.hide(words, original.detail()),
-                original.outcome(), (exitCode == ExitCode.UNREACHABLE ? shellAdvice(original) : GrantAdvice.next(original)) + suffix,
+        String detail = SecretWords.hide(words, original.detail());
+        String next = exitCode == ExitCode.UNREACHABLE ? shellAdvice(original) : GrantAdvice.next(original);
+        Problem problem = new Problem(original.kind(), original.status(), original.code(),
+                exitCode == ExitCode.USAGE ? Excerpt.ofUsage(detail) : Excerpt.of(detail), original.outcome(), Excerpt.of(next) + suffix,
                 original.requestId(), null);
         ProblemOutput.print(problem, invocation.isJson(), invocation.namedErr());
         return exitCode;

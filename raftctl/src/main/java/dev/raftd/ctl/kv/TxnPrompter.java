@@ -2,6 +2,7 @@ package dev.raftd.ctl.kv;
 
 import dev.raftd.ctl.client.service.KeyTransaction;
 import dev.raftd.ctl.kv.TxnReader.LineParser;
+import dev.raftd.ctl.output.Excerpt;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
@@ -72,7 +73,7 @@ public final class TxnPrompter {
                 part.add(parser.parse(line));
                 lastWasRejected = false;
             } catch (TxnSyntaxException e) {
-                session.err().message(Printable.line(e.getMessage() + "; type it again"));
+                session.err().message(Printable.line(Excerpt.ofUsage(e.getMessage() + "; type it again")));
                 lastWasRejected = true;
                 hasRejectedLine = true;
                 hasUncorrectedLine |= lastWasPasted;

@@ -14,6 +14,9 @@ public interface CommandRunner {
     /// Whether the lines after this command belong to it.
     boolean hasBody(List<String> words);
 
+    /// Whether the words name a command that exists.
+    boolean isCommand(List<String> words);
+
     /// The model of all commands, for completion.
     CommandSpec commands();
 

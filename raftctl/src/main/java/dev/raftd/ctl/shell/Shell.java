@@ -1,6 +1,7 @@
 package dev.raftd.ctl.shell;
 
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.output.Excerpt;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.text.TextInput;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class Shell {
     private static final int USAGE = 2;
     private static final int INTERRUPTED = 130;
+    /// After this many lines in a row that are no commands, the input is probably a wrong file.
+    private static final int UNKNOWN_LINES_MAX = 5;
 
     private final CommandRunner runner;
     private final LineOutput err;
@@ -48,6 +51,7 @@ public final class Shell {
         private final @Nullable WordCompleter completer;
         /// A variable that a pasted line has tried to set. Pasted lines after it may be meant for another cluster.
         private @Nullable String ignoredVariable;
+        private int unknownLines;
 
         Commands(@Nullable Cluster cluster, @Nullable ClusterLookup lookup) {
             this.cluster = cluster;
@@ -102,10 +106,20 @@ public final class Shell {
             return command;
         }
 
-        /// The end of a rejected body is unknown, and its remaining lines must not run as commands.
+        /// The end of a rejected body is unknown, and its remaining lines must not run as commands. Nor should a wrong file.
         @Override
         public boolean abortsScript(String line, int status) {
-            boolean aborts = status == USAGE && runner.hasBody(PastedLine.of(line).command());
+            if (status != USAGE) {
+                unknownLines = unknownLines == 0 || ShellWords.of(line).words().isEmpty() ? unknownLines : 0;
+                return false;
+            }
+            List<String> command = PastedLine.of(line).command();
+            unknownLines = cluster != null || runner.isCommand(command) ? 0 : unknownLines + 1;
+            if (unknownLines == UNKNOWN_LINES_MAX) {
+                err.message("raftctl: the script stops here, because " + unknownLines + " lines in a row are no commands; check the input");
+                return true;
+            }
+            boolean aborts = runner.hasBody(command);
             if (aborts && cluster == null) {
                 err.message("raftctl: the script stops here, because the next lines may belong to the rejected transaction");
             }
@@ -116,6 +130,9 @@ public final class Shell {
         public int run(String line, TextInput following) {
             resume();
             ShellWords words = ShellWords.of(line);
+            if (words.words().size() > ShellWords.WORDS_MAX) {
+                return refuse("the line has more than " + ShellWords.WORDS_MAX + " words; check the input, or quote the value");
+            }
             if (words.unclosed() != null) {
                 // the rest of a pasted line must not run without its start, which may name another cluster
                 String next = line.endsWith("\\") && PastedLine.isBegunBy(words.texts()) ? readLine(following) : null;
@@ -124,22 +141,19 @@ public final class Shell {
             String exported = PastedLine.exportedBy(words.texts());
             ignoredVariable = exported == null ? ignoredVariable : exported;
             if (exported != null || (ignoredVariable != null && PastedLine.indexOfProgram(words.texts()) >= 0)) {
-                err.message("raftctl: usage: this shell cannot set " + ignoredVariable + " for later lines; run those lines in your system "
+                return refuse("this shell cannot set " + ignoredVariable + " for later lines; run those lines in your system "
                         + "shell, or without 'raftctl' or 'etcdctl' to send them to the cluster of this shell");
-                return USAGE;
             }
             PastedLine pasted = PastedLine.of(line);
             String operator = words.firstOperator(line);
             // as in the lab, the groups of a partition may have spaces between them
             if (operator != null && pasted.command().indexOf("partition") != 0) {
-                err.message(Printable.line("raftctl: usage: this shell has no redirection or pipes ('"
-                        + (SecretWords.occurIn(line) ? operator.substring(0, 1) : operator)
-                        + "'); run the command in your system shell, or quote the argument"));
-                return USAGE;
+                return refuse(
+                        "this shell has no redirection or pipes ('" + (SecretWords.occurIn(line) ? operator.substring(0, 1) : operator)
+                                + "'); run the command in your system shell, or quote the argument");
             }
             if (pasted.refusal() != null) {
-                err.message(Printable.line("raftctl: usage: " + pasted.refusal() + ", or run the command in your system shell"));
-                return USAGE;
+                return refuse(pasted.refusal() + ", or run the command in your system shell");
             }
             return words.texts().isEmpty() ? 0 : runner.execute(pasted.command(), following);
         }
@@ -153,8 +167,12 @@ public final class Shell {
         }
 
         private int reportUnclosedQuote(String line) {
-            String shown = SecretWords.occurIn(line) ? "a line with a password" : Printable.line(line);
-            err.message("raftctl: usage: unclosed quote in: " + shown + "; close it on the same line");
+            return refuse(
+                    "unclosed quote in: " + (SecretWords.occurIn(line) ? "a line with a password" : line) + "; close it on the same line");
+        }
+
+        private int refuse(String message) {
+            err.message(Printable.line("raftctl: usage: " + Excerpt.ofUsage(message)));
             return USAGE;
         }
 

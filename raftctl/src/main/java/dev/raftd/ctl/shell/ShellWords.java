@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param unclosed the quote or backslash that is still open at the end, or null
 public record ShellWords(List<Word> words, @Nullable Character unclosed) {
+    /// Far more than any command takes. Of a longer line, only one more word is read.
+    static final int WORDS_MAX = 10_000;
     private static final String ESCAPED_IN_DOUBLE_QUOTES = "\"\\$`";
     /// Does not match a value such as `<html>` or `a|b`.
     private static final Pattern OPERATOR = Pattern.compile("<|\\|.*|[12&]?>.*");
@@ -47,7 +49,7 @@ public record ShellWords(List<Word> words, @Nullable Character unclosed) {
 
         ShellWords words() {
             boolean comment = false;
-            for (at = 0; at < line.length() && !comment; at++) {
+            for (at = 0; at < line.length() && !comment && words.size() <= WORDS_MAX; at++) {
                 char c = line.charAt(at);
                 if (quote != null) {
                     quoted(c, quote);

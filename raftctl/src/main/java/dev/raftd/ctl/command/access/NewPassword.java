@@ -46,7 +46,7 @@ final class NewPassword {
             throw CommandException.usage("usage", "a command in a shell cannot read standard input", "use --new-user-password");
         }
         try {
-            return Objects.requireNonNullElse(TextInput.of(in, "standard input").readLine(), "");
+            return Objects.requireNonNullElse(TextInput.ofLines(in, "standard input").readLine(), "");
         } catch (IOException e) {
             throw new UncheckedIOException("standard input", e);
         }

@@ -17,9 +17,7 @@ import dev.raftd.ctl.session.ValueSource;
 import dev.raftd.ctl.view.KeyResultView;
 import dev.raftd.text.InvalidTextException;
 import dev.raftd.text.TextInput;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -78,15 +76,16 @@ public final class TxnCommand implements Callable<Integer> {
         if (readsInput && following != null && !session.isTerminal()) {
             return run(new TxnReader(following).read());
         }
-        byte[] bytes = new ValueSource(session.in()).of(readsInput && file == null ? "-" : json, file).array();
-        String source = readsInput ? "standard input" : file == null ? "the argument" : file.toString();
-        String text = TextInput.decode(bytes, source);
-        if (text.stripLeading().startsWith("{")) {
-            try (TxnAnswer answer = new KeyClient(invocation.cluster()).open(text.getBytes(StandardCharsets.UTF_8))) {
+        return new ValueSource(session.in()).read(readsInput && file == null ? "-" : json, file, (stream, name) -> {
+            TxnReader reader = new TxnReader(TextInput.ofLines(stream, name));
+            byte[] body = reader.readJson();
+            if (body == null) {
+                return run(reader.readAll());
+            }
+            try (TxnAnswer answer = new KeyClient(invocation.cluster()).open(body)) {
                 return show(answer, invocation.isJson() ? Format.JSON : Format.TABLE, List.of());
             }
-        }
-        return run(new TxnReader(TextInput.of(new ByteArrayInputStream(bytes), source)).readAll());
+        });
     }
 
     private int run(KeyTransaction transaction) throws CommandException, RequestException {
