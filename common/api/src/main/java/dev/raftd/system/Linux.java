@@ -24,9 +24,10 @@ final class Linux implements OperatingSystem {
     }
 
     @Override
-    public boolean isOutputTerminal() {
+    public boolean isTerminal(int descriptor) {
         try {
-            return Files.readSymbolicLink(Path.of(DESCRIPTORS, "1")).toString().matches("/dev/(pts/|tty|console).*");
+            return Files.readSymbolicLink(Path.of(DESCRIPTORS, Integer.toString(descriptor))).toString()
+                    .matches("/dev/(pts/|tty|console).*");
         } catch (IOException e) {
             return false;
         }

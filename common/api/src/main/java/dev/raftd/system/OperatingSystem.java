@@ -12,8 +12,8 @@ public sealed interface OperatingSystem permits Linux, OtherUnix {
     /// A file of `/proc` or `/sys`, with a character for each byte. Empty if the system does not have it.
     String kernelFile(String path);
 
-    /// Whether standard output is a terminal. Unlike `System.console()`, this does not depend on standard input.
-    boolean isOutputTerminal();
+    /// Whether an open file of this process is a terminal. Unlike `System.console()`, this does not depend on the other streams.
+    boolean isTerminal(int descriptor);
 
     /// Whether this process is known to be in the group that gets the Ctrl-C of a terminal.
     boolean isInForeground();

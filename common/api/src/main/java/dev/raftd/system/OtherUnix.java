@@ -19,11 +19,11 @@ final class OtherUnix implements OperatingSystem {
 
     @Override
     @SuppressWarnings("restricted") // Java asks only whether both input and output are terminals
-    public boolean isOutputTerminal() {
+    public boolean isTerminal(int descriptor) {
         Linker linker = Linker.nativeLinker();
         try {
             return (int) linker.downcallHandle(linker.defaultLookup().findOrThrow("isatty"),
-                    FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT)).invokeExact(1) == 1;
+                    FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT)).invokeExact(descriptor) == 1;
         } catch (Throwable e) {
             throw new IllegalStateException("isatty failed", e);
         }
@@ -31,7 +31,7 @@ final class OtherUnix implements OperatingSystem {
 
     @Override
     public boolean isInForeground() {
-        return isOutputTerminal();
+        return isTerminal(1);
     }
 
     @Override

@@ -59,7 +59,7 @@ final class OperatingSystemTest {
     static final class Probe {
         public static void main(String[] args) throws IOException {
             OperatingSystem system = OperatingSystem.CURRENT;
-            System.out.println(system.isOutputTerminal() + " " + Integer.toOctalString((int) system.attribute(1, "mode") & 0170000));
+            System.out.println(system.isTerminal(1) + " " + Integer.toOctalString((int) system.attribute(1, "mode") & 0170000));
         }
     }
 

@@ -9,6 +9,7 @@ import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
+import dev.raftd.ctl.session.ProgressLine;
 import dev.raftd.ctl.session.Session;
 import dev.raftd.ctl.view.CopyReport;
 import java.util.function.Consumer;
@@ -32,7 +33,7 @@ public record CopyChanges(Invocation invocation) {
     ///
     /// @param applied how the user recognizes success in the status, such as `the copy is promoted`
     public long send(CopyRequest request, OutcomeLookup lookup, String applied) throws CommandException, RequestException {
-        try {
+        try (ProgressLine _ = ProgressLine.during(invocation, "waiting for the copy")) {
             return request.send();
         } catch (RequestException e) {
             boolean isUnknown = e.kind() == RequestFailure.OUTCOME_UNKNOWN;
@@ -48,7 +49,7 @@ public record CopyChanges(Invocation invocation) {
 
     private @Nullable Long await(OutcomeLookup lookup) throws CommandException {
         long deadlineNanos = System.nanoTime() + invocation.cluster().timeout().toNanos();
-        try (CopyPoller poller = new CopyPoller(invocation)) {
+        try (CopyPoller poller = new CopyPoller(invocation); ProgressLine _ = ProgressLine.during(invocation, "looking for the outcome")) {
             do {
                 CopyReport copy = poller.read();
                 Long answer = copy == null ? null : lookup.find(copy);

@@ -13,6 +13,7 @@ import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
 import dev.raftd.ctl.session.Pauses;
+import dev.raftd.ctl.session.ProgressLine;
 import dev.raftd.ctl.survey.ClusterSurvey;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.ClusterEvidence;
@@ -101,6 +102,12 @@ public record MemberArgument(String text, long id) {
     /// Asks all members, because one that is cut off may know only a former leader.
     private long awaitLeader(Invocation invocation) throws CommandException {
         Cluster cluster = invocation.cluster();
+        try (ProgressLine _ = ProgressLine.during(invocation, "waiting for a leader")) {
+            return awaitLeader(invocation, cluster);
+        }
+    }
+
+    private long awaitLeader(Invocation invocation, Cluster cluster) throws CommandException {
         long endNanos = System.nanoTime() + cluster.timeout().toNanos();
         do {
             ClusterEvidence survey = new ClusterSurvey(cluster, 0).collect();

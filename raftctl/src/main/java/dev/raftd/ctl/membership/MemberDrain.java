@@ -9,6 +9,7 @@ import dev.raftd.ctl.client.service.HealthClient;
 import dev.raftd.ctl.membership.StopCheck.Checked;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
+import dev.raftd.ctl.session.ProgressLine;
 import dev.raftd.ctl.survey.MarginSurvey;
 import dev.raftd.why.Absence.AbsenceReason;
 import dev.raftd.why.Margin;
@@ -44,7 +45,10 @@ public record MemberDrain(Cluster cluster, StopCheck check, Duration grace) {
             }
             Endpoint member = endpoint(before.survey(), id);
             boolean lasts = new HealthClient(cluster).drainUntilRestart(member).lasting();
-            Checked after = settle(id, lasts);
+            Checked after;
+            try (ProgressLine _ = check.showing("draining")) {
+                after = settle(id, lasts);
+            }
             CommandException failure = failure(after, id, lasts, margin.drained().contains(id));
             if (failure == null) {
                 return drained(after, id, lasts);

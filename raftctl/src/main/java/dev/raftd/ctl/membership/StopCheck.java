@@ -1,15 +1,16 @@
 package dev.raftd.ctl.membership;
 
 import dev.raftd.api.Member;
+import dev.raftd.ctl.output.Printable;
+import dev.raftd.ctl.output.Style;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
 import dev.raftd.ctl.session.Pauses;
-import dev.raftd.ctl.output.Printable;
-import dev.raftd.ctl.output.Style;
+import dev.raftd.ctl.session.ProgressLine;
 import dev.raftd.ctl.survey.MarginSurvey;
-import dev.raftd.why.StopAnswer;
 import dev.raftd.why.StopAnswer.StopVerdict;
+import dev.raftd.why.StopAnswer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +74,10 @@ public final class StopCheck implements AutoCloseable {
             }
         }
         return new Checked(survey, survey.margin().canStop(ids));
+    }
+
+    ProgressLine showing(String activity) {
+        return ProgressLine.during(invocation, activity);
     }
 
     boolean hasTimeLeft() {

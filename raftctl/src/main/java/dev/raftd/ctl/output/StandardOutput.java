@@ -50,6 +50,11 @@ public final class StandardOutput extends FilterOutputStream {
 
     /// Unlike `System.console()`, this does not depend on standard input.
     public static boolean isTerminal() {
-        return OperatingSystem.CURRENT.isOutputTerminal();
+        return OperatingSystem.CURRENT.isTerminal(1);
+    }
+
+    /// Whether standard error is a terminal on which no reader of this output, such as `grep` or `less`, prints as well.
+    public static boolean leavesTerminalToErrors() {
+        return OperatingSystem.CURRENT.isTerminal(2) && !isPipe();
     }
 }

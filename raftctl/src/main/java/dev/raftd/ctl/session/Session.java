@@ -156,6 +156,10 @@ public final class Session implements AutoCloseable {
         return err;
     }
 
+    long nanos() {
+        return nanos.getAsLong();
+    }
+
     public boolean isTerminal() {
         return terminal;
     }

@@ -7,6 +7,7 @@ import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.FileArgument;
 import dev.raftd.ctl.session.Invocation;
+import dev.raftd.ctl.session.ProgressLine;
 import dev.raftd.system.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -64,7 +65,7 @@ final class SnapshotCopyCommand implements Callable<Integer> {
     }
 
     private long copy(OutputStream out) throws CommandException {
-        try (InputStream in = FileArgument.open(invocation.session(), from)) {
+        try (InputStream in = FileArgument.open(invocation.session(), from); ProgressLine _ = ProgressLine.during(invocation, "copying")) {
             return new SnapshotVerifier(in, from, out).verifyEitherFormat();
         } catch (IOException e) {
             throw CommandException.io("cannot copy " + from + " to " + to, e);

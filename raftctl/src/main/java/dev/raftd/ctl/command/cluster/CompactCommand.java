@@ -1,9 +1,11 @@
 package dev.raftd.ctl.command.cluster;
 
+import dev.raftd.api.RevisionResponse;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.service.KeyClient;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.Invocation;
+import dev.raftd.ctl.session.ProgressLine;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -26,7 +28,11 @@ public final class CompactCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        return invocation.show(new KeyClient(invocation.cluster()).compact(revision),
-                (answer, out) -> out.line("compacted revision " + revision));
+        KeyClient client = new KeyClient(invocation.cluster());
+        RevisionResponse compacted;
+        try (ProgressLine _ = ProgressLine.during(invocation, "compacting")) {
+            compacted = client.compact(revision);
+        }
+        return invocation.show(compacted, (answer, out) -> out.line("compacted revision " + revision));
     }
 }

@@ -17,6 +17,7 @@ import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.DurationConverter;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
+import dev.raftd.ctl.session.ProgressLine;
 import dev.raftd.ctl.session.Session;
 import dev.raftd.ctl.shell.Interrupts.Registration;
 import dev.raftd.ctl.view.MembersView;
@@ -39,6 +40,7 @@ final class MembersShrinkCommand implements Callable<Integer> {
     private static final int PAUSE_MILLIS = 500;
 
     private final Invocation invocation;
+    private final ProgressLine progress;
 
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the StatefulSet.")
     private String name = "";
@@ -69,6 +71,7 @@ final class MembersShrinkCommand implements Callable<Integer> {
 
     MembersShrinkCommand(Invocation invocation) {
         this.invocation = invocation;
+        progress = new ProgressLine(invocation);
     }
 
     @Override
@@ -81,12 +84,20 @@ final class MembersShrinkCommand implements Callable<Integer> {
             report(name + " does not shrink; nothing was changed");
             return ExitCode.OK;
         }
+        MembersResponse remaining;
+        try (progress) {
+            remaining = shrink(cluster);
+        }
+        return invocation.show(remaining, MembersView::print);
+    }
+
+    private MembersResponse shrink(Cluster cluster) throws CommandException, RequestException, InterruptedException {
         long deadlineNanos = System.nanoTime() + patience.plus(drainTime).toNanos();
         while (true) {
             try {
                 MembersResponse result = step(cluster);
                 if (result != null) {
-                    return invocation.show(result, MembersView::print);
+                    return result;
                 }
             } catch (RequestException e) {
                 if (!isTemporary(e) || !pause(deadlineNanos)) {
@@ -154,7 +165,7 @@ final class MembersShrinkCommand implements Callable<Integer> {
         List<Member> draining = members;
         do {
             draining = draining.stream().filter(member -> tryDrain(cluster, member)).toList();
-            if (!sleep()) {
+            if (!sleep("draining", endNanos)) {
                 throw new CommandException(ExitCode.INTERRUPTED, "interrupted", "no member was removed", "run the command again");
             }
         } while (!draining.isEmpty() && System.nanoTime() - endNanos < 0);
@@ -176,6 +187,7 @@ final class MembersShrinkCommand implements Callable<Integer> {
 
     private void confirm(String removals) throws CommandException {
         Session session = invocation.session();
+        progress.clear();
         confirmed = confirmed || (session.isTerminal() && session.confirm(Printable.line("Remove " + removals + "?")));
         if (!confirmed) {
             throw new CommandException(ExitCode.REFUSED, "not_confirmed", "this would remove " + removals,
@@ -195,11 +207,13 @@ final class MembersShrinkCommand implements Callable<Integer> {
 
     /// Returns false if the time is up, or after Ctrl-C.
     private boolean pause(long deadlineNanos) throws InterruptedException {
-        return System.nanoTime() - deadlineNanos < 0 && sleep();
+        return System.nanoTime() - deadlineNanos < 0 && sleep("waiting until a member can be removed", deadlineNanos);
     }
 
     /// Returns false after Ctrl-C.
-    private boolean sleep() throws InterruptedException {
+    private boolean sleep(String activity, long endNanos) throws InterruptedException {
+        progress.update(
+                () -> activity + ": at most " + Math.max(0, TimeUnit.NANOSECONDS.toSeconds(endNanos - System.nanoTime())) + " s more");
         CountDownLatch interrupted = new CountDownLatch(1);
         try (Registration _ = invocation.session().interrupts().on(interrupted::countDown)) {
             return !interrupted.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
@@ -211,6 +225,7 @@ final class MembersShrinkCommand implements Callable<Integer> {
     }
 
     private void report(String text) {
+        progress.clear();
         invocation.namedErr().message(Printable.line(text));
     }
 }

@@ -13,6 +13,7 @@ import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
+import dev.raftd.ctl.session.ProgressLine;
 import dev.raftd.ctl.session.Session;
 import dev.raftd.ctl.view.ChangeView;
 import dev.raftd.ctl.view.MembersView;
@@ -48,7 +49,10 @@ final class MembershipChangeOptions {
         if (force) {
             confirmForcedChange(invocation, change);
         }
-        MembersResponse members = new MemberClient(invocation.cluster()).change(change, force);
+        MembersResponse members;
+        try (ProgressLine _ = ProgressLine.during(invocation, "changing the members")) {
+            members = new MemberClient(invocation.cluster()).change(change, force);
+        }
         show(invocation, added, members.note(), note -> invocation.showNamed(members.withNote(note), MembersView::changed));
         return ExitCode.OK;
     }

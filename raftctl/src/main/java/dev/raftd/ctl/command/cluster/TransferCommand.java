@@ -13,6 +13,7 @@ import dev.raftd.ctl.membership.MemberArgument;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
+import dev.raftd.ctl.session.ProgressLine;
 import dev.raftd.ctl.survey.ClusterSurvey;
 import dev.raftd.ctl.view.MembersView;
 import java.time.Duration;
@@ -51,7 +52,10 @@ public final class TransferCommand implements Callable<Integer> {
                             + " is down: it does not respond, and the leader has no connection to it",
                     "start it, or choose a member that responds in 'raftctl status'");
         }
-        TransferResponse done = transfer(cluster, id);
+        TransferResponse done;
+        try (ProgressLine _ = ProgressLine.during(invocation, "transferring the leadership")) {
+            done = transfer(cluster, id);
+        }
         int status = invocation.showNamed(done, MembersView::transferred);
         preferredTo(done.leader(), answers).ifPresent(other -> invocation.namedErr().message(MemberIds.member(other.id())
                 + " has a higher --leader-priority and will take over; restart it with a lower one to change that, or run "

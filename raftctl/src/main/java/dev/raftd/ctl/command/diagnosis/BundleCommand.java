@@ -23,6 +23,7 @@ import dev.raftd.ctl.session.Configured;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.FileArgument;
 import dev.raftd.ctl.session.Invocation;
+import dev.raftd.ctl.session.ProgressLine;
 import dev.raftd.ctl.survey.ClusterSurvey;
 import dev.raftd.ctl.survey.IncidentSurvey;
 import dev.raftd.recording.Recording;
@@ -119,7 +120,8 @@ public final class BundleCommand implements Callable<Integer>, Configured {
                 .forEach(id -> skipped.add(INCIDENTS + ": " + MemberIds.member(id) + " did not send its incidents"));
         DataOutputStream written;
         try (DataOutputStream out = new DataOutputStream(create(target));
-                ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(out))) {
+                ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(out));
+                ProgressLine _ = ProgressLine.during(invocation, "collecting the members' files")) {
             written = out;
             add(zip, EVIDENCE, json(includesPrefixes ? survey : withoutKeys(survey)));
             add(zip, INCIDENTS, json(incidents));

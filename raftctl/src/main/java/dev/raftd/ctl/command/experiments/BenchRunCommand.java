@@ -13,6 +13,7 @@ import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.DurationConverter;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
+import dev.raftd.ctl.session.ProgressLine;
 import dev.raftd.ctl.shell.Interrupts.Registration;
 import java.time.Duration;
 import java.util.List;
@@ -85,9 +86,14 @@ final class BenchRunCommand implements Callable<Integer> {
         try (LoadGenerator load = new LoadGenerator(plan); Registration _ = invocation.session().interrupts().on(load::stop)) {
             try {
                 if (kind == LoadGenerator.LoadKind.GET) {
-                    load.prepare();
+                    try (ProgressLine _ = ProgressLine.during(invocation, "writing the keys to read")) {
+                        load.prepare();
+                    }
                 }
-                LoadReport report = load.run();
+                LoadReport report;
+                try (ProgressLine _ = ProgressLine.during(invocation, "measuring for " + warmup.plus(duration).toSeconds() + " s")) {
+                    report = load.run();
+                }
                 invocation.show(report, LoadReport::print);
                 if (report.operations() > 0) {
                     return ExitCode.OK;
@@ -119,7 +125,10 @@ final class BenchRunCommand implements Callable<Integer> {
     }
 
     private void cleanUp(LoadGenerator load) {
-        int left = load.cleanUp();
+        int left;
+        try (ProgressLine _ = ProgressLine.during(invocation, "deleting the keys")) {
+            left = load.cleanUp();
+        }
         if (left > 0) {
             invocation.session().err().message("raftctl: keys_left: up to " + left + " keys that start with '" + LoadGenerator.KEY_PREFIX
                     + "' were not deleted; list them with 'raftctl ls " + LoadGenerator.KEY_PREFIX + "'");

@@ -12,6 +12,7 @@ import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.FileArgument;
 import dev.raftd.ctl.session.Invocation;
 import dev.raftd.ctl.session.LineInput;
+import dev.raftd.ctl.session.ProgressLine;
 import dev.raftd.ctl.view.RecordingView.CheckedRecording;
 import dev.raftd.ctl.view.RecordingView;
 import dev.raftd.recording.Recording;
@@ -162,8 +163,10 @@ public final class ReplayCommand implements Callable<Integer> {
 
     private int check(List<Recording> recordings) throws RecordingException {
         List<CheckedRecording> checked = new ArrayList<>();
-        for (Recording recording : recordings) {
-            checked.add(check(recording));
+        try (ProgressLine _ = ProgressLine.during(invocation, "replaying")) {
+            for (Recording recording : recordings) {
+                checked.add(check(recording));
+            }
         }
         boolean same = checked.stream().allMatch(c -> c.difference() == null);
         invocation.show(new RecordingView.ReplayReport(same, checked), RecordingView::print);
