@@ -19,7 +19,7 @@ final class SpeedAgainstEtcd {
     /// The parts that the name `speed` stands for.
     private static final List<String> SPEED = List.of("rates", "start", "first", "idle", "memory", "kubernetes");
     private static final List<String> PARTS = List
-            .of(System.getProperty("speed.parts", "deployed,speed,store,fairness,failover,restart,sites").split(",", -1));
+            .of(System.getProperty("speed.parts", "deployed,speed,store,fairness,failover,restart,sites,commands").split(",", -1));
 
     @Test
     @Timeout(value = 12, unit = TimeUnit.HOURS)
@@ -27,7 +27,7 @@ final class SpeedAgainstEtcd {
         assertThat(PARTS).as("speed.parts")
                 .allSatisfy(
                         part -> assertThat(part).isIn("deployed", "speed", "store", "fairness", "failover", "restart", "sites", "rates",
-                                "start",
+                                "commands", "start",
                                 "first",
                                 "idle", "memory",
                                 "kubernetes"));
@@ -54,6 +54,9 @@ final class SpeedAgainstEtcd {
         }
         if (PARTS.contains("sites")) {
             ThreeSites.compare(dir, new Report("sites"));
+        }
+        if (PARTS.contains("commands")) {
+            CommandCosts.compare(dir, new Report("commands"));
         }
     }
 
