@@ -224,6 +224,8 @@ public final class MemberConnections implements AutoCloseable {
                 if (request.answer() == JsonAnswer.class && response.isSuccessful() && isJson(response)) {
                     Attempt<T> opened = new Attempt.Answered<>(request.answer().cast(openAnswer(call, response)));
                     staysOpen = true;
+                    // the end of a hedged request may still interrupt this thread, which must not cancel the answer that it has chosen
+                    RequestThread.onInterrupt(() -> {});
                     return opened;
                 }
                 boolean isAnswer = response.isSuccessful() || request.answer() == HealthBody.class;
