@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.json.UTF8JsonGenerator;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -70,6 +71,10 @@ public final class ApiJson {
 
         @Override
         public void serialize(Bytes value, JsonGenerator out, SerializerProvider provider) throws IOException {
+            if (out instanceof UTF8JsonGenerator && isPlain(value.array())) {
+                out.writeRawUTF8String(value.array(), 0, value.size());
+                return;
+            }
             String text = value.asUtf8();
             if (text != null && (provider.getAttribute(AVOIDS_ESCAPES) == null || !isShorterInBase64(value))) {
                 out.writeString(text);
@@ -78,6 +83,16 @@ public final class ApiJson {
             out.writeStartObject();
             out.writeStringField("base64", value.toBase64());
             out.writeEndObject();
+        }
+
+        /// Whether the bytes are printable ASCII that needs no escapes, and can be copied as they are.
+        private static boolean isPlain(byte[] bytes) {
+            for (byte b : bytes) {
+                if (b < ' ' || b > '~' || b == '"' || b == '\\') {
+                    return false;
+                }
+            }
+            return true;
         }
 
         private static boolean isShorterInBase64(Bytes value) {

@@ -15,6 +15,7 @@ package dev.raftd.api;
 ///     GET    /v1/watch                  one WatchFrame per line, as application/x-ndjson or text/event-stream
 ///                                                                                  ?key=K or ?prefix=P, &after=REVISION&previous=true
 ///     POST   /v1/leases                 LeaseRequest          -> LeaseResponse
+///     POST   /v1/leases/batch           LeaseBatchRequest     -> LeaseBatchResponse
 ///     GET    /v1/leases                                       -> LeasesResponse
 ///     GET    /v1/leases/{id}                                  -> LeaseResponse
 ///     POST   /v1/leases/{id}/keep-alive                       -> LeaseResponse
@@ -74,6 +75,7 @@ public final class Paths {
     public static final String COMPACT = "/v1/compact";
     public static final String WATCH = "/v1/watch";
     public static final String LEASES = "/v1/leases";
+    public static final String LEASE_BATCH = LEASES + "/batch";
     public static final String KEEP_ALIVE = "keep-alive";
     public static final String SESSIONS = "/v1/sessions";
     public static final String STATUS = "/v1/status";

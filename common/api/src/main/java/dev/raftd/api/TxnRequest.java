@@ -3,7 +3,6 @@ package dev.raftd.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An atomic transaction: runs `then` if every condition holds, else `otherwise`.
@@ -64,23 +63,6 @@ public record TxnRequest(@JsonProperty("if") @Nullable List<TxnCondition> condit
 
         public static TxnOperation put(Bytes key, Bytes value, @Nullable String lease) {
             return new TxnOperation(key, value, lease, null, null, null, null);
-        }
-
-        /// Puts a key unless it already has this value and lease, or has another lease. In the first case, the transaction succeeds. In
-        /// the second, the one inside it does.
-        ///
-        /// @param lease hexadecimal, `0` for none
-        public static TxnOperation putIfChanged(Bytes key, Bytes value, String lease) {
-            TxnCondition sameValue = new TxnCondition(key, null, null, null, null, null, value, null);
-            TxnCondition sameLease = new TxnCondition(key, null, null, null, null, lease, null, null);
-            TxnOperation put = put(key, value, lease.equals("0") ? null : lease);
-            List<TxnCondition> otherLease = Stream.of("0", lease).distinct()
-                    .map(each -> new TxnCondition(key, null, null, null, null, each, null, "!=")).toList();
-            return unless(List.of(sameValue, sameLease), unless(otherLease, put));
-        }
-
-        private static TxnOperation unless(List<TxnCondition> conditions, TxnOperation operation) {
-            return new TxnOperation(null, null, null, null, null, null, new TxnRequest(conditions, List.of(), List.of(operation)));
         }
 
         public static TxnOperation get(Bytes key, boolean prefix) {

@@ -6,18 +6,18 @@ import dev.raftd.api.Alarm;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.CountResponse;
 import dev.raftd.api.ErrorCode;
-import dev.raftd.api.Journey.JourneyMember;
 import dev.raftd.api.Journey;
+import dev.raftd.api.Journey.JourneyMember;
 import dev.raftd.api.JourneyPart.JourneyStage;
 import dev.raftd.api.KeyValue;
 import dev.raftd.api.LeasesResponse;
-import dev.raftd.api.LogResponse.LogEntry;
 import dev.raftd.api.LogResponse;
+import dev.raftd.api.LogResponse.LogEntry;
 import dev.raftd.api.Member;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.RangeResponse;
-import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.api.ReadyResponse;
+import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.api.SpaceResponse;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.api.TxnResponse;
@@ -190,30 +190,6 @@ class CommandsTest {
                 {"key":"b","value":"1","lease":"cd"}
                 {"key":"c","value":"2"}
                 """);
-    }
-
-    @Test
-    void importGrantsAnExpiredLeaseAgainForALargeValue() {
-        String line = "{\"key\":\"big\",\"value\":\"" + "x".repeat(100_000) + "\",\"lease\":\"a\",\"ttlSeconds\":5}";
-        member.on("GET /v1/kv", new RangeResponse(1, 7, List.of(), null))
-                .refuse("POST /v1/leases", ErrorCode.LEASE_EXISTS, Outcome.NOT_APPLIED)
-                .refuse("PUT /v1/kv/big", ErrorCode.LEASE_NOT_FOUND, Outcome.NOT_APPLIED)
-                .on("PUT /v1/kv/big", Samples.WRITTEN);
-        Run run = Ctl.at(member.url()).input(line).run("import");
-        assertThat(run.out()).as(run.err()).startsWith("wrote 1 keys");
-        assertThat(member.requests()).extracting(request -> request.getMethod()).containsExactly("GET", "POST", "PUT", "POST", "PUT");
-    }
-
-    @Test
-    void importWritesLargeValuesOutsideATransaction() {
-        String value = "x".repeat(1 << 20);
-        String line = "{\"key\":\"big\",\"value\":\"" + value + "\"}";
-        String present = "GET /v1/kv?prefix=big&limit=1&serializable=false";
-        member.on(present, new RangeResponse(1, 7, List.of(), null))
-                .on(present, new RangeResponse(1, 7, List.of(Samples.kv("big", value)), null))
-                .on("PUT /v1/kv/big", Samples.WRITTEN);
-        assertThat(Ctl.at(member.url()).input(line).run("import").out()).startsWith("wrote 1 keys, 0 were unchanged");
-        assertThat(Ctl.at(member.url()).input(line).run("import").out()).startsWith("wrote 0 keys, 1 were unchanged");
     }
 
     @Test

@@ -10,16 +10,20 @@ import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.service.ArchiveClient;
 import dev.raftd.ctl.client.service.KeyCursor;
 import dev.raftd.ctl.client.service.KeySelection;
+import dev.raftd.ctl.client.service.LiveLeases;
 import dev.raftd.ctl.client.service.MemberClient;
 import dev.raftd.ctl.kv.Moment;
+import dev.raftd.ctl.kv.PrefixOption;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
-import dev.raftd.ctl.revert.KeptPlan;
-import dev.raftd.ctl.revert.RevertPlan.Effect;
-import dev.raftd.ctl.revert.RevertPlan.Step;
-import dev.raftd.ctl.revert.RevertPlan;
-import dev.raftd.ctl.revert.RevertPlanner;
-import dev.raftd.ctl.revert.RevertWriter;
+import dev.raftd.ctl.reconcile.KeptPlan;
+import dev.raftd.ctl.reconcile.RevertPlan;
+import dev.raftd.ctl.reconcile.RevertPlanner;
+import dev.raftd.ctl.reconcile.Step.Effect;
+import dev.raftd.ctl.reconcile.Step.PlannedKey;
+import dev.raftd.ctl.reconcile.StepCounts;
+import dev.raftd.ctl.reconcile.StepCounts.PlannedCounts;
+import dev.raftd.ctl.reconcile.StepWriter;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.Invocation;
@@ -37,7 +41,9 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 @Command(name = "revert", description = {"Puts the keys with a prefix back to an earlier revision or time.",
         "Reads the store's history or, if that is compacted, the archive of --backup-to. Shows what would be created, changed and "
@@ -45,13 +51,16 @@ import picocli.CommandLine.Option;
         "A key that changes after this preview is left as it is and reported; the exit status is then 5.",
         "A key that now has another lease, such as a held lock, is kept, and one whose lease has ended is skipped; the exit status is "
                 + "then 8.",
+        "Refuses to change the objects of Kubernetes, under /registry/, except with --deleted-only or --bypass-api-server.",
         "After an interruption, run the command that it prints: a time such as 10m means another moment by then. The plan is kept in "
                 + "~/.local/state/raftctl until the end, so that command also works once the revision is compacted."}, footer = {"",
                         "Example: raftctl revert --prefix config/ --to 10m"})
 public final class RevertCommand implements Callable<Integer> {
     /// The number of keys that a preview lists before its question.
     private static final int PREVIEW_KEYS = 50;
-    private static final int VALUE_CHARACTERS = 60;
+    /// Where a Kubernetes API server keeps its objects by default.
+    private static final String REGISTRY = "/registry/";
+    private static final String KUBERNETES_KEYS = "kubernetes_keys";
     private static final String CONTINUE = "to continue with the same target, run: ";
     /// Before the preview, these errors mean that the user must choose another target.
     private static final Set<ErrorCode> BAD_TARGET = Set.of(ErrorCode.NO_ARCHIVE, ErrorCode.NOT_IN_ARCHIVE,
@@ -66,14 +75,19 @@ public final class RevertCommand implements Callable<Integer> {
     private volatile String fixedTarget = "";
     private volatile boolean hasPreviewed;
     private boolean hasStartedWriting;
-
-    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Revert the keys that start with this text.")
     private String prefix = "";
+    private long left;
+
+    @Mixin
+    private PrefixOption prefixOption = new PrefixOption();
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "The prefix, if it does not follow --prefix.")
+    private @Nullable String prefixArgument;
 
     @Option(names = "--all", description = "Revert all keys.")
     private boolean all;
 
-    @Option(names = "--to", required = true, paramLabel = "REVISION|TIME", description = {
+    @Option(names = {"--to", "--at"}, required = true, paramLabel = Moment.LABEL, description = {
             "A revision, or a time such as 2026-03-05T14:30:00Z, 7:35, '20 minutes ago', or the output of date."})
     private String to = "";
 
@@ -82,6 +96,9 @@ public final class RevertCommand implements Callable<Integer> {
 
     @Option(names = "--detach-ended-leases", description = "Put back keys whose lease has ended, without a lease (default: skip them).")
     private boolean detachEndedLeases;
+
+    @Option(names = "--bypass-api-server", description = "Also change and delete the objects of Kubernetes, under " + REGISTRY + ".")
+    private boolean bypassApiServer;
 
     @Option(names = "--dry-run", description = "List all keys that would change, and change nothing.")
     private boolean dryRun;
@@ -93,11 +110,7 @@ public final class RevertCommand implements Callable<Integer> {
         this.invocation = invocation;
     }
 
-    private record PlannedKey(String action, Bytes key) {}
-
     private record LeftKey(Bytes key, String reason) {}
-
-    private record PlannedCounts(long create, long change, long delete, long skip, long keep) {}
 
     /// @param source   `history`, `plan` or `archive`
     /// @param revision the store's revision after the last write; 0 without writes
@@ -108,6 +121,7 @@ public final class RevertCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException, UnfinishedException {
+        prefix = prefixOption.orArgument(prefixArgument);
         // an unset variable in a script must not revert everything
         if (prefix.isEmpty() != all) {
             throw CommandException.usage("usage", all ? "--prefix and --all cannot be combined" : "--prefix is missing or empty",
@@ -117,6 +131,9 @@ public final class RevertCommand implements Callable<Integer> {
         ZonedDateTime time = moment.time();
         toTime = time == null ? null : TimeText.format(time);
         fixedTarget = toTime == null ? to : toTime;
+        if (prefix.startsWith(REGISTRY) && protectsKubernetes()) {
+            throw kubernetesRefusal(prefix);
+        }
         PastableCommand command = command();
         try (TerminationNotice _ = new TerminationNotice(invocation, () -> terminated(command))) {
             long revision = moment.revision(invocation);
@@ -131,8 +148,25 @@ public final class RevertCommand implements Callable<Integer> {
             }
             throw new UnfinishedException(withoutRepeating(e), CONTINUE + command.forPrompt(words(dryRun)));
         } catch (CommandException | RuntimeException e) {
+            if (e instanceof CommandException refusal && refusal.code().equals(KUBERNETES_KEYS)) {
+                throw refusal;
+            }
             throw new UnfinishedException(e, CONTINUE + command.forPrompt(words(dryRun)));
         }
+    }
+
+    /// Putting back deleted keys is allowed, because an encrypted Secret cannot be decoded for kubectl.
+    private boolean protectsKubernetes() {
+        return !bypassApiServer && !deletedOnly && !dryRun;
+    }
+
+    private CommandException kubernetesRefusal(String keys) {
+        String selection = "--prefix " + Printable.word(Bytes.utf8(keys));
+        return new CommandException(ExitCode.REFUSED, KUBERNETES_KEYS,
+                "nothing was changed, because reverting keys under " + REGISTRY + " bypasses the Kubernetes API server",
+                "list the changes with 'raftctl history " + selection + " --since " + fixedTarget + "', and restore deleted objects with "
+                        + "'raftctl get " + selection + " --at before-deletion --since " + fixedTarget
+                        + " --decode yaml --for-apply | kubectl apply -f -'; or use --deleted-only or --bypass-api-server");
     }
 
     private PastableCommand command() throws CommandException {
@@ -148,6 +182,9 @@ public final class RevertCommand implements Callable<Integer> {
         }
         if (detachEndedLeases) {
             words.add("--detach-ended-leases");
+        }
+        if (bypassApiServer) {
+            words.add("--bypass-api-server");
         }
         if (isDryRun) {
             words.add("--dry-run");
@@ -214,30 +251,33 @@ public final class RevertCommand implements Callable<Integer> {
     private int run(RevertPlan plan, KeptPlan kept, long revision, String source, ProgressLine progress)
             throws CommandException, RequestException, IOException {
         progress.close();
+        if (REGISTRY.startsWith(prefix) && protectsKubernetes() && plan.writesUnder(Bytes.utf8(REGISTRY))) {
+            throw kubernetesRefusal(REGISTRY);
+        }
         if (source.equals("plan") && !invocation.isJson()) {
             invocation.session().err().message("revision " + revision + " is compacted, so this reverts only the keys in the plan of the "
                     + "earlier attempt, including those that have changed again");
         }
         preview(plan, revision, source);
         hasPreviewed = true;
-        RevertWriter writer = new RevertWriter(invocation.cluster(), detachEndedLeases, (key, reason) -> {
+        StepCounts counts = plan.counts();
+        Cluster cluster = invocation.cluster();
+        StepWriter writer = new StepWriter(cluster, new LiveLeases(cluster), detachEndedLeases, (step, refusal) -> {
             progress.close();
-            reportLeft(key, reason);
+            reportLeft(step.key(), reason(refusal));
         });
-        boolean writes = !dryRun && plan.writes() > 0;
+        boolean writes = !dryRun && counts.writes() > 0;
         if (writes) {
             confirm(plan);
             keep(plan, kept);
             hasStartedWriting = true;
             write(plan, writer, progress);
         }
-        if (!dryRun && writer.left() == 0 && (plan.count(Effect.SKIP) + plan.count(Effect.KEEP) == 0 || isStillKnown(revision, source))) {
+        if (!dryRun && left == 0 && (counts.of(Effect.SKIP) + counts.of(Effect.KEEP) == 0 || isStillKnown(revision, source))) {
             kept.delete();
         }
-        PlannedCounts planned = new PlannedCounts(plan.count(Effect.CREATE), plan.count(Effect.CHANGE), plan.count(Effect.DELETE),
-                plan.count(Effect.SKIP), plan.kept());
-        String remaining = writer.written() < plan.writes() ? command().forPrompt(words(false)) : null;
-        invocation.show(new RevertSummary(revision, source, dryRun, planned, plannedKeys, writer.written(), writer.left(), leftKeys,
+        String remaining = writer.written() < counts.writes() ? command().forPrompt(words(false)) : null;
+        invocation.show(new RevertSummary(revision, source, dryRun, counts.planned(), plannedKeys, writer.written(), left, leftKeys,
                 writer.revision(), toTime, remaining),
                 (done, out) -> out.line(writes
                         ? "reverted " + keys(done.written) + (done.left == 0 ? "" : ", left " + done.left) + "  revision " + done.revision
@@ -248,13 +288,13 @@ public final class RevertCommand implements Callable<Integer> {
                             ? "to make these changes"
                             : "the plan stays in " + kept.file() + "; to revert the keys that were left") + ", run: " + remaining);
         }
-        if (writer.left() > 0) {
+        if (left > 0) {
             return ExitCode.COMPARE_FAILED;
         }
-        if (dryRun || plan.size() == plan.writes()) {
+        if (dryRun || counts.all() == counts.writes()) {
             return ExitCode.OK;
         }
-        invocation.warn(Problem.of(0, "incomplete", "not all keys were reverted" + leftOut(plan), null,
+        invocation.warn(Problem.of(0, "incomplete", "not all keys were reverted" + counts.leftOut(), null,
                 "for a list of these keys, run: " + command().forPrompt(words(true))));
         return ExitCode.INCOMPLETE;
     }
@@ -280,63 +320,60 @@ public final class RevertCommand implements Callable<Integer> {
 
     private void preview(RevertPlan plan, long revision, String source) throws IOException, RequestException {
         if (invocation.isJson()) {
-            plan.forEach(Long.MAX_VALUE, step -> plannedKeys.add(new PlannedKey(step.effect().label(), step.key())));
+            plan.forEach(Long.MAX_VALUE, step -> plannedKeys.add(step.planned()));
             if (yes || dryRun || !invocation.session().isTerminal()) {
                 return;
             }
         }
         LineOutput out = invocation.isJson() ? invocation.session().err() : invocation.out();
         long limit = dryRun ? Long.MAX_VALUE : PREVIEW_KEYS;
-        plan.forEach(limit, step -> out.line(line(step)));
-        if (plan.size() > limit) {
-            out.line("... and " + (plan.size() - limit) + " more; --dry-run lists all");
+        plan.forEach(limit, step -> out.line(step.line()));
+        if (plan.counts().all() > limit) {
+            out.line("... and " + (plan.counts().all() - limit) + " more; --dry-run lists all");
         }
-        out.line("back to revision " + revision + ", from the " + source + ": " + plan.count(Effect.CREATE) + " to create, "
-                + plan.count(Effect.CHANGE) + " to change, " + plan.count(Effect.DELETE) + " to delete" + leftOut(plan));
-    }
-
-    private static String leftOut(RevertPlan plan) {
-        long skipped = plan.count(Effect.SKIP);
-        return (skipped == 0 ? "" : ", " + skipped + " skipped (see --detach-ended-leases)")
-                + (plan.kept() == 0 ? "" : ", " + plan.kept() + " kept for a live lease");
-    }
-
-    private static String line(Step step) {
-        String start = step.effect().label() + " " + Printable.word(step.key());
-        return switch (step.effect()) {
-            case CREATE, CHANGE -> start + " = "
-                    + (step.value().size() > VALUE_CHARACTERS ? "(" + step.value().size() + " bytes)" : Printable.word(step.value()));
-            case DELETE -> start;
-            case SKIP -> start + ": its lease " + Long.toHexString(step.lease()) + " has ended";
-            case KEEP, KEEP_NEW -> start + ": it now belongs to a live lease";
-        };
+        out.line("back to revision " + revision + ", from the " + source + ": " + plan.counts().text());
     }
 
     private void confirm(RevertPlan plan) throws CommandException {
         Session session = invocation.session();
         if (!yes && !session.isTerminal()) {
             throw new CommandException(ExitCode.REFUSED, "not_confirmed", "nothing was changed, because there is no terminal to ask on",
-                    "use --yes to revert " + keys(plan.writes()));
+                    "use --yes to revert " + keys(plan.counts().writes()));
         }
-        if (!yes && !session.confirm("Revert " + keys(plan.writes()) + "?")) {
+        if (!yes && !session.confirm("Revert " + keys(plan.counts().writes()) + "?")) {
             throw new CommandException(ExitCode.REFUSED, "not_confirmed", "nothing was changed", "answer y, or use --yes");
         }
     }
 
-    private static void write(RevertPlan plan, RevertWriter writer, ProgressLine progress) throws IOException, RequestException {
+    private static void write(RevertPlan plan, StepWriter writer, ProgressLine progress) throws IOException, RequestException {
         try (progress) {
             plan.forEach(Long.MAX_VALUE, step -> {
                 writer.add(step);
-                progress.update(() -> "writing: " + writer.written() + " of " + keys(plan.writes()));
+                progress.update(() -> "writing: " + writer.written() + " of " + keys(plan.counts().writes()));
             });
             writer.flush();
         } catch (RequestException e) {
-            throw e.reworded(e.problem().detail() + "; " + writer.written() + " of " + keys(plan.writes()) + " were reverted before that",
+            throw e.reworded("at key " + Printable.word(writer.position()) + ": " + e.problem().detail() + "; " + writer.written() + " of " + keys(plan.counts().writes()) + " were reverted before that",
                     e.problem().next());
         }
     }
 
+    /// Why a key is left. Throws a refusal that ends the revert.
+    private static String reason(@Nullable RequestException refusal) throws RequestException {
+        if (refusal == null) {
+            return "it has changed since the preview";
+        }
+        if (refusal.is(ErrorCode.LEASE_NOT_FOUND)) {
+            return "its lease has ended since the preview";
+        }
+        if (refusal.is(ErrorCode.BODY_TOO_LARGE)) {
+            return "the write exceeds --max-request-bytes";
+        }
+        throw refusal;
+    }
+
     private void reportLeft(Bytes key, String reason) {
+        left++;
         if (!invocation.isJson()) {
             invocation.out().line("left " + Printable.word(key) + ": " + reason);
         } else {

@@ -1,4 +1,4 @@
-/// The commands that back up and restore. [dev.raftd.ctl.files] handles their files, and [dev.raftd.ctl.revert] reverts keys.
+/// The commands that back up and restore. [dev.raftd.ctl.files] handles their files, and [dev.raftd.ctl.reconcile] reverts keys.
 ///
 /// Threads: a command runs on the thread that executes its line.
 @NullMarked

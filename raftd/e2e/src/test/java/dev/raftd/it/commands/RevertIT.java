@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.api.Bytes;
-import dev.raftd.ctl.command.Ctl.Run;
 import dev.raftd.ctl.command.Ctl;
+import dev.raftd.ctl.command.Ctl.Run;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.it.Dist;
 import dev.raftd.it.Member;
@@ -182,6 +182,47 @@ final class RevertIT {
         succeeded(root().run("revert", "--prefix", "f/", "--to", revision, "--deleted-only", "-y"));
 
         assertThat(succeeded(root().run("get", "f/", "--prefix", "--print-value-only"))).isEqualTo("old\nagain\nnew\n");
+    }
+
+    @Test
+    void changesTheObjectsOfKubernetesOnlyIfToldTo() throws IOException {
+        String revision = script("put /registry/pods/a 1\nput /registry/secrets/b 1\nput /registry2 1\n");
+        script("put /registry/pods/a 2\ndel /registry/secrets/b\nput /registry2 2\n");
+        String after = export("/");
+
+        for (String keys : List.of("--prefix=/registry/pods/", "--prefix=/registry/", "--prefix=/reg", "--all")) {
+            Run refused = root().run("revert", keys, "--to", revision, "-y");
+            assertThat(refused.status()).as(refused.toString()).isEqualTo(ExitCode.REFUSED);
+            assertThat(refused.err()).hasLineCount(1).contains("raftctl history --prefix /registry/", "--since " + revision,
+                    "--at before-deletion", "--bypass-api-server").doesNotContain("to continue");
+        }
+        assertThat(succeeded(root().run("revert", "/registry/", "--at", revision, "--dry-run"))).contains("1 to create, 1 to change");
+        assertThat(export("/")).isEqualTo(after);
+
+        assertThat(succeeded(root().run("revert", "/registry/", "--prefix", "--to", revision, "-y", "--deleted-only")))
+                .contains("reverted 1 key ");
+        assertThat(succeeded(root().run("revert", "--prefix", "/registry/", "--to", revision, "-y", "--bypass-api-server")))
+                .contains("change /registry/pods/a = 1", "reverted 1 key ");
+        assertThat(succeeded(root().run("revert", "--prefix", "/reg", "--to", revision, "-y"))).contains("change /registry2 = 1");
+    }
+
+    @Test
+    void aLeaseIsFoundEvenIfTheUserMayNotReadItsOtherKeys() throws IOException {
+        String lease = grant();
+        String revision = script("put app/leased 1 --lease " + lease + "\nput secret/leased 1 --lease " + lease + "\n");
+        script("del app/leased\n");
+
+        assertThat(succeeded(as("alice:wonder").run("revert", "--prefix", "app/leased", "--to", revision, "--dry-run")))
+                .startsWith("create app/leased");
+    }
+
+    @Test
+    void anImportNamesTheKeyThatTheUserMayNotReadOrWrite() {
+        for (String key : List.of("shared/import", "secret/import")) {
+            Run run = as("alice:wonder").input("{\"key\":\"app/import\",\"value\":\"1\"}\n{\"key\":\"" + key + "\",\"value\":\"1\"}")
+                    .run("import");
+            assertThat(run.err()).contains("permission_denied", "line 2 (key " + key + ")");
+        }
     }
 
     @Test

@@ -1,18 +1,28 @@
 package dev.raftd.server.access.gate;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Outcome;
 import dev.raftd.server.base.reply.Failure;
 import dev.raftd.server.base.reply.Reply;
+import dev.raftd.server.base.reply.Result;
 import dev.raftd.server.network.net.StreamedResponse;
 import dev.raftd.server.replica.lease.LeaseClock.LeaseTime;
 import dev.raftd.server.replica.pending.CommandResult;
+import dev.raftd.server.replica.pending.KeyWriteReply;
 import dev.raftd.server.replica.requests.Requests;
 import dev.raftd.server.store.kv.Command;
 import dev.raftd.server.store.kv.Lease;
 import dev.raftd.server.store.kv.StoreView;
+import dev.raftd.server.store.kv.WriteResult;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +65,34 @@ public final class LeaseGate {
         Command.GrantLease grant = new Command.GrantLease(id == 0 ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : id,
                 Math.max(ttlSeconds, guard.leaseSecondsMin()));
         guard.writeInTurn(caller, grant, null, null, reply.after(done -> reply.ok(new Grant(grant.id(), grant.ttlSeconds(), done))));
+    }
+
+    /// Grants the leases that do not exist. Each is a write of its own, but they share their syncs and messages.
+    ///
+    /// @param ttlSeconds by the lease's id; not empty
+    /// @param reply      receives the ids of the leases that may still be missing, or a failure if that is true of all
+    public void grantMissing(Caller caller, Map<Long, Long> ttlSeconds, Reply<List<Long>> reply) {
+        Map<Long, Failure> failures = new ConcurrentSkipListMap<>();
+        AtomicInteger pending = new AtomicInteger(ttlSeconds.size());
+        ttlSeconds.forEach((id, seconds) -> grant(caller, id, seconds, result -> {
+            Failure failure = switch (result) {
+                case Result.Failed<Grant>(Failure failed) -> failed;
+                case Result.Ok<Grant>(Grant grant) ->
+                    grant.done.result() instanceof WriteResult.WriteRefused refused ? KeyWriteReply.failure(refused) : null;
+            };
+            if (failure != null && failure.code() != ErrorCode.LEASE_EXISTS) {
+                failures.put(id, failure);
+            }
+            if (pending.decrementAndGet() > 0) {
+                return;
+            }
+            if (failures.size() < ttlSeconds.size()) {
+                reply.ok(List.copyOf(failures.keySet()));
+            } else {
+                // the batch is not applied only if none of its grants is
+                reply.failed(Collections.max(failures.values(), Comparator.comparing(each -> each.outcome() != Outcome.NOT_APPLIED)));
+            }
+        }));
     }
 
     public void revoke(Caller caller, long id, Reply<CommandResult> reply) {

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.LeaseBatchRequest;
+import dev.raftd.api.LeaseBatchResponse;
 import dev.raftd.api.LeaseRequest;
 import dev.raftd.api.LeaseResponse;
 import dev.raftd.api.LeasesResponse;
@@ -21,7 +23,9 @@ import dev.raftd.server.protocol.http.JsonBodies;
 import dev.raftd.server.protocol.http.LeaderProxy;
 import dev.raftd.server.replica.lease.LeaseClock.LeaseTime;
 import dev.raftd.server.replica.pending.CommandResult;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 final class LeaseEndpoint {
     private final ObjectReader grantRequests = JsonBodies.reader(LeaseRequest.class)
             .without(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
+    private final ObjectReader batchRequests = JsonBodies.reader(LeaseBatchRequest.class);
+    private final ObjectWriter batchWriter = JsonBodies.writer(LeaseBatchResponse.class);
     private final ObjectWriter leaseWriter = JsonBodies.writer(LeaseResponse.class);
     private final ObjectWriter leaseListWriter = JsonBodies.writer(LeasesResponse.class);
     private final ObjectWriter revisionWriter = JsonBodies.writer(RevisionResponse.class);
@@ -41,14 +47,36 @@ final class LeaseEndpoint {
     void grant(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
         LeaseRequest body = JsonBodies.read(grantRequests, request.body());
-        if (body.ttlSeconds() < 1) {
-            throw BadRequestException
-                    .invalid("ttlSeconds is " + body.ttlSeconds() + "; it must be a number from 1 to " + RequestLimits.LEASE_SECONDS_MAX);
-        }
-        gate.leases().grant(exchange.caller(), LeaseIds.parse(body.id(), 0), body.ttlSeconds(),
+        gate.leases().grant(exchange.caller(), LeaseIds.parse(body.id(), 0), ttlSeconds(body),
                 exchange.reply(
                         (LeaseGate.Grant grant) -> TxnEndpoint.ifApplied(exchange, grant.done(), applied -> exchange.json(leaseWriter,
                                 new LeaseResponse(LeaseIds.text(grant.id()), grant.ttlSeconds(), grant.ttlSeconds(), List.of())))));
+    }
+
+    private static long ttlSeconds(LeaseRequest lease) throws BadRequestException {
+        if (lease.ttlSeconds() < 1) {
+            throw BadRequestException
+                    .invalid("ttlSeconds is " + lease.ttlSeconds() + "; it must be a number from 1 to " + RequestLimits.LEASE_SECONDS_MAX);
+        }
+        return lease.ttlSeconds();
+    }
+
+    void grantBatch(ClientRequest request, Exchange exchange) throws BadRequestException {
+        request.query();
+        List<LeaseRequest> leases = JsonBodies.<LeaseBatchRequest>read(batchRequests, request.body()).leases();
+        if (leases == null || leases.isEmpty() || leases.size() > LeaseBatchRequest.LEASES_MAX) {
+            throw BadRequestException.invalid("the request has " + (leases == null ? 0 : leases.size()) + " leases; it must have 1 to "
+                    + LeaseBatchRequest.LEASES_MAX);
+        }
+        Map<Long, Long> ttlSeconds = new LinkedHashMap<>();
+        for (LeaseRequest lease : leases) {
+            if (lease == null || lease.id() == null) {
+                throw BadRequestException.invalid("a lease has no id; give each one an id, or grant it with POST " + Paths.LEASES);
+            }
+            ttlSeconds.putIfAbsent(LeaseIds.parse(lease.id(), 0), ttlSeconds(lease));
+        }
+        gate.leases().grantMissing(exchange.caller(), ttlSeconds, exchange.reply(
+                (List<Long> failed) -> exchange.json(batchWriter, new LeaseBatchResponse(failed.stream().map(LeaseIds::text).toList()))));
     }
 
     void list(ClientRequest request, Exchange exchange) throws BadRequestException {

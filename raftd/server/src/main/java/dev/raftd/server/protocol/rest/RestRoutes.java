@@ -42,6 +42,7 @@ public final class RestRoutes {
                 Route.post(Paths.SESSIONS, "session_open", Access.IDENTITY, false, kv::openSession),
                 Route.get(Paths.LEASES, "leases", Access.KEYS, leases::list),
                 Route.post(Paths.LEASES, "lease_grant", Access.IDENTITY, true, leases::grant),
+                Route.post(Paths.LEASE_BATCH, "lease_grant_batch", Access.IDENTITY, true, leases::grantBatch),
                 Route.delete(LEASE, "lease_revoke", Access.KEYS, leases::revoke),
                 forwarded(Route.get(LEASE, "lease", Access.KEYS, leases::show)),
                 // only a follower of release 0.6.0 forwards it

@@ -49,7 +49,8 @@ final class AccessTest extends UsersServerTest {
     /// Valid bodies, by the name of the route.
     private static final Map<String, String> BODIES = Map.of("kv_put", "{\"value\":\"v\"}", "propose", "{\"value\":\"v\"}", "txn",
             "{\"then\":[{\"get\":\"a\"}]}",
-            "compact", "{\"revision\":1}", "lease_grant", "{\"ttlSeconds\":5}", "member_add",
+            "compact", "{\"revision\":1}", "lease_grant", "{\"ttlSeconds\":5}", "lease_grant_batch",
+            "{\"leases\":[{\"id\":\"2a\",\"ttlSeconds\":5}]}", "member_add",
             "{\"id\":2,\"learner\":true,\"peerUrl\":\"http://127.0.0.1:1\"}",
             "member_replace", "{\"id\":2,\"peerUrl\":\"http://127.0.0.1:1\"}", "transfer", "{\"to\":2}");
     private static final Map<String, String> QUERIES = Map.of("kv_delete_prefix", "?prefix=a", "changes", "?prefix=a", "history", "?key=a", "authors", "?key=a",
@@ -64,7 +65,8 @@ final class AccessTest extends UsersServerTest {
     private static final String GATEWAY_BODY = "{'key':'YQ==','name':'YQ==','ID':1}";
     private static final Set<String> OPEN_TO_ANY_USER = Set.of("status", "why", "log_overwritten", "overview", "incidents_cluster",
             "incidents", "clients",
-            "space", "members", "session_open", "lease_grant", "LeaseGrant", "LeaseTimeToLive", "MemberList", "Status", "Alarm");
+            "space", "members", "session_open", "lease_grant", "lease_grant_batch", "LeaseGrant",
+            "LeaseTimeToLive", "MemberList", "Status", "Alarm");
 
     @BeforeEach
     void addLease() throws IOException {

@@ -68,6 +68,31 @@ final class StoreApiTest extends ServerTest {
         assertThat(ask("DELETE /v1/leases/xyz").body()).contains("is invalid; it must be 1 to 16 hexadecimal digits");
     }
 
+    private String grantBatch(String leases) throws IOException {
+        return ask("POST /v1/leases/batch", "{\"leases\":" + leases.replace('\'', '"') + "}").body();
+    }
+
+    @Test
+    void aBatchGrantsTheLeasesThatAreMissingAndNamesThoseThatFailed() throws IOException {
+        String tooLong = "{'id':'c','ttlSeconds':9000000001}";
+        assertThat(grantBatch("[{'id':'a','ttlSeconds':300}]")).contains("{\"failed\":[]}");
+        assertThat(grantBatch("[{'id':'a','ttlSeconds':900},{'id':'b','ttlSeconds':600}," + tooLong + "]"))
+                .contains("{\"failed\":[\"c\"]}");
+        assertThat(grantBatch("[" + tooLong + "]")).contains("invalid_argument", "ttlSeconds is 9000000001");
+        assertThat(ask("GET /v1/leases").body())
+                .contains("[{\"id\":\"a\",\"ttlSeconds\":300},{\"id\":\"b\",\"ttlSeconds\":600}]");
+    }
+
+    @Test
+    void anInvalidBatchGrantsNoLease() throws IOException {
+        String valid = "{'id':'a','ttlSeconds':300}";
+        for (String leases : List.of("null", "[]", "[" + valid + ",null]", "[" + valid + ",{'id':null,'ttlSeconds':5}]",
+                "[" + valid + ",{'id':'b','ttlSeconds':0}]", "[" + (valid + ",").repeat(1_000) + valid + "]")) {
+            assertThat(grantBatch(leases)).contains("invalid_argument");
+        }
+        assertThat(ask("GET /v1/leases").body()).contains("\"leases\":[]");
+    }
+
     @Test
     void aWatchReportsChangesAfterARevision() throws IOException {
         put("a", "1");

@@ -1,4 +1,4 @@
-package dev.raftd.ctl.revert;
+package dev.raftd.ctl.reconcile;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
@@ -7,8 +7,7 @@ import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.service.KeyCursor;
 import dev.raftd.ctl.client.service.KeySelection;
 import dev.raftd.ctl.client.service.LiveLeases;
-import dev.raftd.ctl.revert.RevertPlan.Effect;
-import dev.raftd.ctl.revert.RevertPlan.Step;
+import dev.raftd.ctl.reconcile.Step.Effect;
 import dev.raftd.ctl.session.ProgressLine;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -18,18 +17,16 @@ import org.jspecify.annotations.Nullable;
 public final class RevertPlanner {
     private final Cluster cluster;
     private final boolean deletedOnly;
-    private final boolean detachEndedLeases;
     private final ProgressLine progress;
-    private final LiveLeases leases;
+    private final PutPlanner puts;
 
     /// @param deletedOnly       whether keys that exist now are left alone
     /// @param detachEndedLeases whether a key whose lease has ended is put back without a lease, instead of being skipped
     public RevertPlanner(Cluster cluster, boolean deletedOnly, boolean detachEndedLeases, ProgressLine progress) {
         this.cluster = cluster;
         this.deletedOnly = deletedOnly;
-        this.detachEndedLeases = detachEndedLeases;
         this.progress = progress;
-        leases = new LiveLeases(cluster);
+        puts = new PutPlanner(new LiveLeases(cluster), detachEndedLeases);
     }
 
     /// Adds a step for each key that differs.
@@ -43,7 +40,7 @@ public final class RevertPlanner {
                     putBack(then.key(), then.value(), then.lease(), order == 0 ? now : null, plan);
                     then = past.next();
                 } else if (now != null && !deletedOnly) {
-                    plan.add(removal(now));
+                    plan.add(Step.removal(now));
                 }
                 if (order >= 0) {
                     now = present.next();
@@ -68,34 +65,16 @@ public final class RevertPlanner {
                 if (step.effect() != Effect.DELETE && step.effect() != Effect.KEEP_NEW) {
                     putBack(step.key(), step.value(), step.lease(), now, plan);
                 } else if (now != null) {
-                    plan.add(removal(now));
+                    plan.add(Step.removal(now));
                 }
             });
         }
     }
 
-    private static Step removal(KeyValue now) {
-        return new Step(now.lease() == 0 ? Effect.DELETE : Effect.KEEP_NEW, now.key(), Bytes.EMPTY, 0, now.modRevision());
-    }
-
     private void putBack(Bytes key, Bytes value, long lease, @Nullable KeyValue now, RevertPlan plan) throws RequestException, IOException {
-        boolean hasSameValue = now != null && now.value().equals(value);
-        long currentLease = now == null ? 0 : now.lease();
-        // a service that has registered again has the same key under a new lease
-        boolean hasLikeLease = (currentLease == 0) == (lease == 0);
-        if ((deletedOnly && now != null) || (hasSameValue && hasLikeLease)) {
-            return;
-        }
-        Step step = new Step(now == null ? Effect.CREATE : Effect.CHANGE, key, value, lease, now == null ? 0 : now.modRevision());
-        if (currentLease != 0 && currentLease != lease) {
-            plan.add(new Step(Effect.KEEP, key, value, lease, 0));
-        } else if (lease == 0 || leases.contains(lease)) {
+        Step step = deletedOnly && now != null ? null : puts.step(key, value, lease, now);
+        if (step != null) {
             plan.add(step);
-        } else if (hasSameValue && currentLease == 0) {
-            // an earlier revert has put the key back without its lease
-            return;
-        } else {
-            plan.add(detachEndedLeases ? step.withoutLease() : new Step(Effect.SKIP, key, value, lease, 0));
         }
     }
 }

@@ -1,7 +1,8 @@
-package dev.raftd.ctl.revert;
+package dev.raftd.ctl.reconcile;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.reconcile.Step.Effect;
 import dev.raftd.system.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -13,49 +14,13 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.EnumMap;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 
 /// The writes that put keys back, in key order. They are kept in a temporary file, so their number and size are not limited by the heap.
 /// The file is readable only by its owner, and has no name once it is open. Confined to one thread.
 public final class RevertPlan implements AutoCloseable {
     private static final int FORMAT = 1;
-
-    /// What happens to a key.
-    public enum Effect {
-        CREATE,
-        CHANGE,
-        DELETE,
-        /// The key is left as it is, because its lease has ended.
-        SKIP,
-        /// The key is left as it is, because it now has another lease. It may be a lock that the lease's client holds.
-        KEEP,
-        /// Like [#KEEP], for a key that did not exist then.
-        KEEP_NEW;
-
-        boolean writes() {
-            return this == CREATE || this == CHANGE || this == DELETE;
-        }
-
-        public String label() {
-            return (this == KEEP_NEW ? KEEP : this).name().toLowerCase(Locale.ROOT);
-        }
-    }
-
-    /// @param modRevision the revision of the key's last change when the plan was made; 0 if the key did not exist
-    /// @param lease       0 for none
-    public record Step(Effect effect, Bytes key, Bytes value, long lease, long modRevision) {
-        int bytes() {
-            // the key is in the guard, too
-            return 2 * key.size() + value.size();
-        }
-
-        Step withoutLease() {
-            return new Step(effect, key, value, 0, modRevision);
-        }
-    }
+    private static final int BUFFER_BYTES = 64 << 10;
 
     public interface StepVisitor {
         void visit(Step step) throws RequestException, IOException;
@@ -63,21 +28,21 @@ public final class RevertPlan implements AutoCloseable {
 
     private final FileChannel file;
     private final DataOutputStream out;
-    private final Map<Effect, Long> counts = new EnumMap<>(Effect.class);
+    private final StepCounts counts = new StepCounts();
 
     public RevertPlan() throws IOException {
         file = PrivateFiles.open(Files.createTempFile("raftctl-revert", null),
                 Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE));
-        out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file)));
+        out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES));
     }
 
     void add(Step step) throws IOException {
-        counts.merge(step.effect, 1L, Long::sum);
-        out.writeUTF(step.effect.name());
-        write(step.key);
-        write(step.value);
-        out.writeLong(step.lease);
-        out.writeLong(step.modRevision);
+        counts.add(step);
+        out.writeUTF(step.effect().name());
+        write(step.key());
+        write(step.value());
+        out.writeLong(step.lease());
+        out.writeLong(step.modRevision());
     }
 
     /// Copies the plan durably to a new file. No step may be added afterwards.
@@ -86,7 +51,7 @@ public final class RevertPlan implements AutoCloseable {
             out.flush();
             DataOutputStream head = new DataOutputStream(Channels.newOutputStream(copy));
             head.writeInt(FORMAT);
-            head.writeLong(size());
+            head.writeLong(counts.all());
             Channels.newInputStream(file.position(0)).transferTo(head);
             copy.force(true);
         }
@@ -94,7 +59,7 @@ public final class RevertPlan implements AutoCloseable {
 
     /// Visits the steps in a file of [#saveTo].
     static void forEachIn(Path path, StepVisitor visitor) throws IOException, RequestException {
-        try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(path)))) {
+        try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(path), BUFFER_BYTES))) {
             if (in.readInt() != FORMAT) {
                 throw new IOException(path + " has an unknown format");
             }
@@ -107,26 +72,26 @@ public final class RevertPlan implements AutoCloseable {
         out.write(bytes.array());
     }
 
-    public long count(Effect effect) {
-        return counts.getOrDefault(effect, 0L);
-    }
-
-    public long writes() {
-        return count(Effect.CREATE) + count(Effect.CHANGE) + count(Effect.DELETE);
+    public StepCounts counts() {
+        return counts;
     }
 
     /// Visits the first steps. No step may be added afterwards.
     public void forEach(long limit, StepVisitor visitor) throws IOException, RequestException {
         out.flush();
-        visit(new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0)))), Math.min(limit, size()), visitor);
+        visit(new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0)), BUFFER_BYTES)),
+                Math.min(limit, counts.all()), visitor);
     }
 
-    public long kept() {
-        return count(Effect.KEEP) + count(Effect.KEEP_NEW);
-    }
-
-    public long size() {
-        return writes() + count(Effect.SKIP) + kept();
+    /// Whether a step writes or deletes a key with this prefix. No step may be added afterwards.
+    public boolean writesUnder(Bytes prefix) throws IOException, RequestException {
+        StepCounts under = new StepCounts();
+        forEach(Long.MAX_VALUE, step -> {
+            if (step.key().startsWith(prefix)) {
+                under.add(step);
+            }
+        });
+        return under.writes() > 0;
     }
 
     private static void visit(DataInputStream in, long steps, StepVisitor visitor) throws IOException, RequestException {

@@ -1,4 +1,4 @@
-package dev.raftd.ctl.revert;
+package dev.raftd.ctl.reconcile;
 
 import dev.raftd.system.PrivateFiles;
 import java.io.IOException;
