@@ -39,10 +39,11 @@ let killed = null;
 /** The page that was opened last. */
 let current = null;
 
-/** The browser also logs the request for a key or a lease that was deleted, and for revisions that were compacted. */
+/** The browser also logs the request for a key or a lease that was deleted, and for revisions that were compacted or do not exist. */
 function isExpected(error, url) {
     return NETWORK_CHANGED.test(error) || /status of 404/.test(error) && /\/v1\/(kv|leases)\//.test(url)
-        || /status of 410/.test(error) && url.includes('/v1/history?');
+        || /status of 410/.test(error) && url.includes('/v1/history?')
+        || /status of 404/.test(error) && url.includes('/v1/journey/cluster?revision=');
 }
 
 async function open(url, options = {}) {

@@ -1,8 +1,9 @@
 package dev.raftd.ctl.survey;
 
 import dev.raftd.MemberIds;
-import dev.raftd.api.LogResponse;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.LogResponse.LogEntry;
+import dev.raftd.api.LogResponse;
 import dev.raftd.api.OverwrittenResponse.OverwrittenRange;
 import dev.raftd.api.Problem;
 import dev.raftd.api.StatusResponse.RaftLogStatus;
@@ -67,7 +68,8 @@ public final class LogFollower {
             } while (!invocation.out().isBroken() && pauses.pause(hasMore ? 0 : POLL_MILLIS));
         } catch (RequestException e) {
             if (e.kind() != RequestException.RequestFailure.INTERRUPTED) {
-                throw e.kind() == RequestException.RequestFailure.UNREACHABLE ? e.reworded(e.problem().detail(), resumption()) : e;
+                boolean isGone = e.kind() == RequestException.RequestFailure.UNREACHABLE || e.is(ErrorCode.SHUTTING_DOWN);
+                throw isGone ? e.reworded(e.problem().detail(), resumption()) : e;
             }
         } finally {
             member.resume();

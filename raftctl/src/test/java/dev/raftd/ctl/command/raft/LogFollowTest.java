@@ -2,15 +2,16 @@ package dev.raftd.ctl.command.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.api.LogResponse;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.LogResponse.LogEntry;
-import dev.raftd.api.OverwrittenResponse;
+import dev.raftd.api.LogResponse;
 import dev.raftd.api.OverwrittenResponse.OverwrittenRange;
+import dev.raftd.api.OverwrittenResponse;
 import dev.raftd.api.StatusResponse.RaftLogStatus;
 import dev.raftd.ctl.client.FakeMember;
 import dev.raftd.ctl.client.Samples;
-import dev.raftd.ctl.command.Ctl;
 import dev.raftd.ctl.command.Ctl.Run;
+import dev.raftd.ctl.command.Ctl;
 import dev.raftd.ctl.session.ExitCode;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -76,10 +77,10 @@ final class LogFollowTest {
     @Test
     void aSnapshotThatEmptiesTheLogIsReportedOnce() {
         member.on("GET /v1/log?from=10", page(21, 20, 21, 20, 2)).on("GET /v1/log?from=21", page(21, 21, 21, 21, 2))
-                .hangUp("GET /v1/log?from=22");
+                .refuse("GET /v1/log?from=22", ErrorCode.SHUTTING_DOWN, null);
         Run run = Ctl.at(member.url()).run("log", "--follow", "--from", "10", "-o", "json");
         assertThat(run.out()).startsWith("{\"index\":21,").hasLineCount(1);
-        assertThat(run.err()).containsOnlyOnce("the entries 10 to 20 are left out");
+        assertThat(run.err()).containsOnlyOnce("the entries 10 to 20 are left out").contains("log --follow --from 22'");
     }
 
     @Test

@@ -113,7 +113,8 @@ class MemberLogsTest {
         assertThat(run.out()).isEqualTo("member 1  ready #7  T\na\nmember 2  ready #4  T\nb\n");
         assertThat(run.err()).contains("still kept on member 2;", "the Readys of member 3 are left out");
         assertThat(run.status()).isEqualTo(ExitCode.INCOMPLETE);
-        assertThat(Ctl.at(two.url()).run("ready", "--entry", "90", "--member", "1")).isEqualTo(new Run(0, "member 1  ready #7  T\na\n", ""));
+        assertThat(Ctl.at(two.url()).run("ready", "--entry", "90", "--member", "1"))
+                .isEqualTo(new Run(0, "member 1  ready #7  T\na\n", ""));
 
         one.on("GET /v1/ready?entry=500", new EntryReadys(List.of(), false));
         assertThat(Ctl.at(one.url()).run("ready", "--entry", "500", "--member", "1").status()).isEqualTo(ExitCode.NOT_FOUND);

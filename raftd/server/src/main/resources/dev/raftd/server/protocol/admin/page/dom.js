@@ -58,11 +58,12 @@ export function reconcile(parent, keys, create) {
     unused.forEach(child => child.remove());
 }
 
-/** Replaces the children of an element. The focus moves to the link or button with the same text. */
+/** Replaces the children of an element. The focus moves to the link or button with the same name. */
 export function replaceKeepingFocus(parent, children) {
-    const focused = parent.contains(document.activeElement) ? document.activeElement.textContent : null;
+    const name = control => control.getAttribute('aria-label') ?? control.textContent;
+    const focused = parent.contains(document.activeElement) ? name(document.activeElement) : null;
     parent.replaceChildren(...children);
-    [...parent.querySelectorAll('a, button')].find(control => control.textContent === focused)?.focus({preventScroll: true});
+    [...parent.querySelectorAll('a, button')].find(control => name(control) === focused)?.focus({preventScroll: true});
 }
 
 /** Inserts a row into a list that has the newest row first, and removes the oldest rows beyond the maximum. Rows can arrive out of order. */
