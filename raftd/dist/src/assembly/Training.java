@@ -38,6 +38,9 @@ final class Training implements AutoCloseable {
             get training-key
             get training-key -o json
             ls training
+            get --prefix training
+            export training
+            del --prefix none
             status
             members
             log

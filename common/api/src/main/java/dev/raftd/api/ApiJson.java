@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.deser.std.StdDeserializer;
 import com.fasterxml.jackson.databind.deser.std.StdScalarDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.StdScalarSerializer;
@@ -39,6 +40,12 @@ public final class ApiJson {
     /// For clients: ignores unknown fields, which a newer server may send.
     public static ObjectMapper lenient() {
         return mapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    }
+
+    /// Like [#lenient], and faster for the long lists of a member's responses, which need no check for duplicate fields.
+    public static ObjectMapper forResponses() {
+        ObjectMapper mapper = lenient().disable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+        return mapper.registerModule(new SimpleModule("responses").addDeserializer(KeyValue.class, new KeyValueDeserializer()));
     }
 
     /// For request bodies, whose size is limited: also writes text as base64 if its escapes would take more space.
@@ -106,6 +113,45 @@ public final class ApiJson {
                 };
             }
             return escapesBytes >= Math.max(ESCAPES_BYTES_MIN, bytes.length / 3);
+        }
+    }
+
+    /// Avoids the reflection with which Jackson creates a record. The key and the value are never null.
+    private static final class KeyValueDeserializer extends StdDeserializer<KeyValue> {
+        private static final long serialVersionUID = 1L;
+        private static final BytesDeserializer BYTES = new BytesDeserializer();
+
+        KeyValueDeserializer() {
+            super(KeyValue.class);
+        }
+
+        @Override
+        public KeyValue deserialize(JsonParser in, DeserializationContext context) throws IOException {
+            if (!in.isExpectedStartObjectToken()) {
+                return (KeyValue) context.handleUnexpectedToken(KeyValue.class, in);
+            }
+            Bytes key = null;
+            Bytes value = null;
+            long createRevision = 0;
+            long modRevision = 0;
+            long version = 0;
+            long lease = 0;
+            for (String field = in.nextFieldName(); field != null; field = in.nextFieldName()) {
+                in.nextToken();
+                switch (field) {
+                    case "key" -> key = BYTES.deserialize(in, context);
+                    case "value" -> value = BYTES.deserialize(in, context);
+                    case "createRevision" -> createRevision = in.getLongValue();
+                    case "modRevision" -> modRevision = in.getLongValue();
+                    case "version" -> version = in.getLongValue();
+                    case "lease" -> lease = in.getLongValue();
+                    default -> in.skipChildren();
+                }
+            }
+            if (key == null || value == null) {
+                return context.reportInputMismatch(KeyValue.class, "the key or the value is missing");
+            }
+            return new KeyValue(key, value, createRevision, modRevision, version, lease);
         }
     }
 

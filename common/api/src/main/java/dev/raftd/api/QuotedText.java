@@ -51,7 +51,7 @@ public final class QuotedText {
 
     /// Escapes the unprintable characters that are not allowed.
     public static String escape(String text, IntPredicate isAllowed) {
-        if (text.codePoints().allMatch(isAllowed)) {
+        if (allMatch(text, isAllowed)) {
             return text;
         }
         StringBuilder out = new StringBuilder(text.length() + 16);
@@ -63,6 +63,18 @@ public final class QuotedText {
             }
         });
         return out.toString();
+    }
+
+    /// Whether all code points are allowed. Without the optimizing compiler, this is several times faster than a stream.
+    public static boolean allMatch(String text, IntPredicate isAllowed) {
+        for (int i = 0; i < text.length();) {
+            int codePoint = text.codePointAt(i);
+            if (!isAllowed.test(codePoint)) {
+                return false;
+            }
+            i += Character.charCount(codePoint);
+        }
+        return true;
     }
 
     private static void append(StringBuilder out, int codePoint) {

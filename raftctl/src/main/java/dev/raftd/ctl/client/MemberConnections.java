@@ -43,7 +43,7 @@ public final class MemberConnections implements AutoCloseable {
 
     private final Duration downloadIdleTimeout;
     private final Duration streamIdleTimeout;
-    private final ObjectMapper mapper = ApiJson.lenient();
+    private final ObjectMapper mapper = ApiJson.forResponses();
     private final ClientSecurity security;
     private final Authorization authorization;
     private final ConnectionPool pool;
@@ -140,7 +140,7 @@ public final class MemberConnections implements AutoCloseable {
     /// Lets Jackson and OkHttp initialize their classes, which a second processor can do while picocli parses the command line.
     public static void initializeLibraries() {
         try {
-            ApiJson.lenient().readValue("null", GetResponse.class);
+            ApiJson.forResponses().readValue("null", GetResponse.class);
             var _ = new OkHttpClient.Builder();
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e);

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.client;
 
+import dev.raftd.api.KeyValue;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,8 @@ final class RequiredFields {
         if (value instanceof List<?> list) {
             return firstMissingIn(list);
         }
-        if (!(value instanceof Record)) {
+        // the deserializer of a key-value has checked it
+        if (!(value instanceof Record) || value instanceof KeyValue) {
             return null;
         }
         for (Checked checked : CHECKED.get(value.getClass())) {

@@ -31,7 +31,7 @@ public final class Job implements AutoCloseable {
     private static final int KILL_ROUNDS_BEFORE_REPORT = 100;
     /// The guard is small and mostly idle. It shares the job's output, so it must not log there.
     private static final List<String> JAVA_OPTIONS = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx128m", "-XX:-UsePerfData",
-            "-Xlog:disable", "-XX:ErrorFile=/dev/null", "--enable-native-access=ALL-UNNAMED");
+            "-XX:CompressedClassSpaceSize=64m", "-Xlog:disable", "-XX:ErrorFile=/dev/null", "--enable-native-access=ALL-UNNAMED");
 
     private final ServerSocket port;
     private final String secret = UUID.randomUUID().toString();

@@ -104,22 +104,29 @@ public final class LineOutput {
         line(JsonOutput.of(value));
     }
 
-    /// Prints the records as lines of JSON, and flushes only after the last.
+    /// Prints the records as lines of JSON.
     public void jsonLines(List<?> values) {
-        for (Object value : values) {
-            stream.writeBytes(JsonOutput.utf8(value));
-            stream.write('\n');
+        if (!values.isEmpty()) {
+            rawLine(JsonOutput.joined(values, '\n'));
         }
-        stream.flush();
+    }
+
+    /// Prints the words with spaces between them, and a newline, without escaping control characters.
+    public void rawLine(byte[]... words) {
+        for (int i = 0; i < words.length; i++) {
+            stream.write(words[i], 0, words[i].length);
+            stream.write(i + 1 < words.length ? ' ' : '\n');
+        }
+        flush();
     }
 
     /// Prints the bytes without escaping control characters.
     public void raw(byte[] bytes) {
-        raw(bytes, 0, bytes.length);
+        stream.write(bytes, 0, bytes.length);
+        flush();
     }
 
-    void raw(byte[] bytes, int offset, int length) {
-        stream.write(bytes, offset, length);
+    private void flush() {
         if (flushes) {
             stream.flush();
         }

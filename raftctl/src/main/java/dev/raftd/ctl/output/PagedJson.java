@@ -33,9 +33,8 @@ public final class PagedJson implements AutoCloseable {
             isOpen = true;
         }
         if (!items.isEmpty()) {
-            byte[] array = JsonOutput.utf8(items);
             separateItem();
-            out.raw(array, 1, array.length - 2);
+            out.raw(JsonOutput.joined(items, ','));
         }
     }
 

@@ -16,17 +16,32 @@ public final class Printable {
 
     /// A key or value on a line with other text: unchanged if that is unambiguous, otherwise [#quoted].
     public static String word(Bytes bytes) {
-        boolean isAscii = isPrintableAscii(bytes.array());
-        String text = isAscii ? new String(bytes.array(), StandardCharsets.ISO_8859_1) : bytes.asUtf8();
-        boolean plain = text != null && !text.isEmpty() && (isAscii || text.codePoints().allMatch(Printable::isPrintable))
-                && text.charAt(0) != '"' && text.charAt(0) != ' ' && text.charAt(text.length() - 1) != ' ';
-        return plain && text != null ? text : quoted(bytes);
+        return isPlain(bytes) ? bytes.toString() : quoted(bytes);
+    }
+
+    /// The same as [#word] in UTF-8, without a copy if the bytes are unchanged.
+    public static byte[] utf8Word(Bytes bytes) {
+        return isPlain(bytes) ? bytes.array() : quoted(bytes).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static boolean isPlain(Bytes bytes) {
+        byte[] array = bytes.array();
+        if (array.length == 0 || array[0] == '"' || array[0] == ' ' || array[array.length - 1] == ' ') {
+            return false;
+        }
+        for (byte b : array) {
+            if (b < ' ' || b == 0x7f) {
+                String text = bytes.asUtf8();
+                return text != null && QuotedText.allMatch(text, Printable::isPrintable);
+            }
+        }
+        return true;
     }
 
     /// A value printed on its own: unchanged if it is text (even multi-line text), otherwise [#quoted].
     public static String value(Bytes bytes) {
         String text = bytes.asUtf8();
-        return text != null && text.codePoints().allMatch(c -> isPrintable(c) || c == '\n' || c == '\t') ? text : quoted(bytes);
+        return text != null && QuotedText.allMatch(text, c -> isPrintable(c) || c == '\n' || c == '\t') ? text : quoted(bytes);
     }
 
     /// Escapes text from a server so that it stays on one line.
@@ -41,7 +56,7 @@ public final class Printable {
 
     /// Escapes unprintable characters in JSON. They only occur inside strings, where JSON allows Unicode escapes.
     public static String json(String json) {
-        if (json.codePoints().allMatch(Printable::isPrintable)) {
+        if (QuotedText.allMatch(json, Printable::isPrintable)) {
             return json;
         }
         StringBuilder out = new StringBuilder(json.length() + 16);
@@ -61,15 +76,6 @@ public final class Printable {
             return text;
         }
         return text.substring(0, text.offsetByCodePoints(0, charactersMax - 1)) + "…";
-    }
-
-    static boolean isPrintableAscii(byte[] bytes) {
-        for (byte b : bytes) {
-            if (b < ' ' || b == 0x7f) {
-                return false;
-            }
-        }
-        return true;
     }
 
     static boolean isPrintable(int codePoint) {

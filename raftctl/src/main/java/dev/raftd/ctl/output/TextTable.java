@@ -198,7 +198,13 @@ public final class TextTable {
 
     /// Width on a screen: East Asian wide characters and emoji take two columns, and combining marks take none.
     static int width(String text) {
-        return text.codePoints().map(TextTable::width).sum();
+        int width = 0;
+        for (int i = 0; i < text.length();) {
+            int codePoint = text.codePointAt(i);
+            width += width(codePoint);
+            i += Character.charCount(codePoint);
+        }
+        return width;
     }
 
     private static int width(int c) {

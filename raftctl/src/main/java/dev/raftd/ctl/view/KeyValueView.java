@@ -29,7 +29,7 @@ public final class KeyValueView {
                 switch (detail) {
                     case KEYS -> values.printKey(kv.key(), lines);
                     case VALUES -> values.printValue(kv, lines);
-                    case ALL, COUNT -> lines.line(Printable.word(kv.key()) + " " + values.word(kv.key(), kv.value()));
+                    case ALL, COUNT -> values.printKeyAndValue(kv, lines);
                 }
             }
         });

@@ -4,7 +4,7 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
-import java.util.Arrays;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,17 @@ public enum ValueText {
     /// The value on a line with other text.
     String word(Bytes key, Bytes value) {
         StoredObject object = object(key, value);
-        return object == null ? Printable.word(value) : Printable.line("(" + object.summary() + ", " + value.size() + " bytes)");
+        return object == null ? Printable.word(value) : summary(object, value);
+    }
+
+    private static String summary(StoredObject object, Bytes value) {
+        return Printable.line("(" + object.summary() + ", " + value.size() + " bytes)");
+    }
+
+    void printKeyAndValue(KeyValue kv, LineOutput out) {
+        StoredObject object = object(kv.key(), kv.value());
+        out.rawLine(Printable.utf8Word(kv.key()),
+                object == null ? Printable.utf8Word(kv.value()) : summary(object, kv.value()).getBytes(StandardCharsets.UTF_8));
     }
 
     void printKey(Bytes key, LineOutput out) {
@@ -35,9 +45,7 @@ public enum ValueText {
 
     private void print(Bytes bytes, Supplier<String> text, LineOutput out) {
         if (this == EXACT) {
-            byte[] line = Arrays.copyOf(bytes.array(), bytes.size() + 1);
-            line[bytes.size()] = '\n';
-            out.raw(line);
+            out.rawLine(bytes.array());
         } else {
             out.line(text.get());
         }

@@ -85,6 +85,31 @@ final class LauncherIT {
         assertThat(shell("ulimit " + limit + "; \"$0/bin/raftd\" start --help").out()).contains("--data-dir");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"800000", "2000000", "500000000"})
+    void raftctlRunsInALimitedAddressSpace(String kibibytes) throws Exception {
+        try (Member member = started(Map.of())) {
+            assertThat(shell("ulimit -v %s; \"$0/bin/raftctl\" -e %s --timeout 60s lock --quiet l -- echo held".formatted(kibibytes,
+                    member.clientUrl)).out()).isEqualTo("held\n");
+        }
+    }
+
+    @Test
+    void raftctlNamesAnAddressSpaceThatIsTooSmall() throws Exception {
+        Dist.Result run = shell("ulimit -v 300000; \"$0/bin/raftctl\" --version || echo status $?");
+
+        assertThat(run.out()).isEqualTo("status 70\n");
+        assertThat(run.err()).startsWith("raftctl: out_of_memory: the address space is limited to 300000 KiB").contains("ulimit -v");
+    }
+
+    @Test
+    void aJvmThatCannotStartPrintsNothingThatLooksLikeAValue() throws Exception {
+        Dist.Result run = shell("ulimit -v 2000000; RAFTCTL_JAVA_OPTS=-Xmx8g \"$0/bin/raftctl\" --version || true");
+
+        assertThat(run.out()).isEmpty();
+        assertThat(run.err()).contains("Could not reserve enough space");
+    }
+
     @Test
     void devKeepsItsDataInTmpdir() throws Exception {
         Path temporary = Files.createDirectory(dir.resolve("my tmp"));

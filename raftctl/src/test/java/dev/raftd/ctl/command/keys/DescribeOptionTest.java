@@ -34,9 +34,7 @@ class DescribeOptionTest {
         KeyValue kv = new KeyValue(Bytes.utf8(KEY), POD, 5, 7, 2, 0);
         member.on("GET /v1/kv/%2Fregistry%2Fa", new GetResponse(12, 7, kv)).on("GET /v1/kv/k", Samples.got(POD))
                 .on("GET /v1/kv", new RangeResponse(12, 7, List.of(kv), null))
-                .on("GET /v1/changes", new ChangesResponse(7, 0, List.of(new PastChange(kv, null, null, null)), null))
-                .text("POST /v3/kv/range", 200, "application/json", "{\"header\":{\"revision\":\"7\"},\"count\":\"1\",\"kvs\":[{\"key\":\""
-                        + kv.key().toBase64() + "\",\"value\":\"" + POD.toBase64() + "\"}]}");
+                .on("GET /v1/changes", new ChangesResponse(7, 0, List.of(new PastChange(kv, null, null, null)), null));
     }
 
     @AfterEach

@@ -125,6 +125,15 @@ final class PastKeysIT {
         assertThat(old("old/secret --decode json")).contains("\"resourceVersion\": \"" + oldRevision + "\"");
     }
 
+    @Test
+    void lsAndExportReadTheArchive() {
+        assertThat(succeeded(root().run("export", "--prefix", "old/p", "--at", oldTime.toString())))
+                .isEqualTo("{\"key\":\"old/plain\",\"value\":\"text\"}\n");
+        assertThat(succeeded(root().run("ls", "old/", "--at", oldRevision))).contains("old/plain", "old/secret").doesNotContain("more keys");
+        assertThat(succeeded(root().run("ls", "old/", "--at", oldRevision, "--limit", "1"))).contains("old/plain", "more keys exist");
+        assertThat(succeeded(root().run("ls", "old/none", "--at", oldRevision, "-o", "json"))).endsWith("\"kvs\":[],\"next\":null}\n");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"old/none", "old/sec"})
     void aKeyThatDidNotExistIsNotFound(String key) {
