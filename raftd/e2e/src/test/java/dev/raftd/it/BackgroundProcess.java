@@ -41,7 +41,7 @@ public final class BackgroundProcess implements AutoCloseable {
         return Files.readString(err);
     }
 
-    BackgroundProcess awaitOut(String text) {
+    public BackgroundProcess awaitOut(String text) {
         RealCluster.await(text + " of " + command, () -> out().contains(text), this::outputs);
         return this;
     }

@@ -192,9 +192,9 @@ final class PastKeysIT {
         Instant time = Instant.now().plusMillis(1);
         RealCluster.await("a later time", () -> Instant.now().isAfter(time.plusMillis(1)), member::output);
         put(prefix + "after", "1");
-        String line = "raftctl -e " + member.clientUrl + " --user root:secret watch "
+        String line = "-e " + member.clientUrl + " --user root:secret watch "
                 + words.replaceAll("\\bP\\b", prefix).replaceAll("\\bT\\b", time.toString());
-        try (BackgroundProcess watch = new BackgroundProcess(Dist.command(line.split(" ", -1)))) {
+        try (BackgroundProcess watch = new BackgroundProcess(Dist.command("raftctl", line.split(" ", -1)))) {
             assertThat(watch.awaitOut(prefix + "after").out()).doesNotContain("before");
         }
     }
