@@ -20,7 +20,8 @@ import java.util.Set;
 /// their argument.
 public final class EtcdctlJson {
     /// The gateway quotes 64-bit numbers; etcdctl does not.
-    private static final Set<String> NUMBERS = Set.of("cluster_id", "member_id", "revision", "raft_term", "ID", "TTL", "grantedTTL", "dbSize", "dbSizeInUse", "dbSizeQuota", "leader", "raftIndex",
+    private static final Set<String> NUMBERS = Set.of("cluster_id", "member_id", "revision", "raft_term", "ID", "TTL", "grantedTTL",
+            "dbSize", "dbSizeInUse", "dbSizeQuota", "leader", "raftIndex",
             "raftTerm", "raftAppliedIndex", "authRevision", "memberID", "leader_id");
 
     private EtcdctlJson() {}
