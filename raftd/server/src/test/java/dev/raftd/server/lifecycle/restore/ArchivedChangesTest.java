@@ -105,7 +105,7 @@ final class ArchivedChangesTest {
             long since = round == 0 ? 0 : random.nextLong(revision());
             long until = round == 0 ? revision() : random.nextLong(since + 1, revision() + 1);
             KeyRange range = random.nextBoolean() ? KeyRange.prefix(Bytes.utf8("a/")) : KeyRange.of(Bytes.utf8("b/1"));
-            ChangeFilter filter = ChangeFilter.values()[random.nextInt(3)];
+            ChangeFilter filter = List.of(ChangeFilter.values()).get(random.nextInt(3));
             assertThat(read(new ChangeQuery(range, filter, true), since, until)).as("seed %d, %d to %d", seed, since, until)
                     .isEqualTo(model.stream().filter(change -> range.contains(change.kv().key()) && filter.accepts(change.kv().version())
                             && change.kv().modRevision() > since && change.kv().modRevision() <= until).toList());
