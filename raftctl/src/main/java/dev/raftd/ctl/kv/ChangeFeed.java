@@ -91,12 +91,28 @@ public final class ChangeFeed {
             long compacted = head.compacted();
             do {
                 if (listed < Math.min(until, compacted)) {
-                    readArchive(Math.min(until, compacted), progress, shown);
+                    resumeArchive(Math.min(until, compacted), progress, shown);
                 }
                 compacted = readStore(compacted, until, shown);
             } while (compacted != 0);
         }
         return List.copyOf(gaps);
+    }
+
+    /// A member ends its response if it stops, or if the output waits for minutes, as it does in a pager.
+    private void resumeArchive(long last, ProgressLine progress, PageVisitor visitor) throws CommandException, RequestException {
+        while (true) {
+            long listedBefore = listed;
+            int visitedBefore = visitedOfNext;
+            try {
+                readArchive(last, progress, visitor);
+                return;
+            } catch (RequestException e) {
+                if (e.kind() != RequestException.RequestFailure.UNREACHABLE || (listed == listedBefore && visitedOfNext == visitedBefore)) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private void readArchive(long last, ProgressLine progress, PageVisitor visitor) throws CommandException, RequestException {

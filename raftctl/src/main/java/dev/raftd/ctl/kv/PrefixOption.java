@@ -4,7 +4,9 @@ import dev.raftd.api.Bytes;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.session.CommandException;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// The option `--prefix`, which every command spells in the same ways: `--prefix P`, `--prefix=P`, and etcdctl's `P --prefix`.
 public final class PrefixOption {
@@ -14,6 +16,10 @@ public final class PrefixOption {
     @Option(names = "--prefix", arity = "0..1", paramLabel = "PREFIX", fallbackValue = SWITCH, //
             description = "Only the keys that start with PREFIX. It can also be the command's first argument.")
     private @Nullable String value;
+
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
 
     /// Whether the option has the prefix as its value, so that the command's first argument is free for something else.
     ///
@@ -26,6 +32,7 @@ public final class PrefixOption {
     ///
     /// @return null without `--prefix`; empty, for all keys, if neither the option nor the argument names a prefix
     public @Nullable String orKey(@Nullable String argument) throws CommandException {
+        rejectMistypedOption();
         if (value == null || (argument != null && value.equals("false"))) {
             return null;
         }
@@ -49,9 +56,18 @@ public final class PrefixOption {
     ///
     /// @return null without `--prefix`
     public @Nullable String alone() throws CommandException {
+        rejectMistypedOption();
         if (SWITCH.equals(value)) {
             throw CommandException.usage("usage", "--prefix has no value", "write the prefix after it");
         }
         return value;
+    }
+
+    /// picocli takes an unknown option after `--prefix` for its value, which would select no key.
+    private void rejectMistypedOption() throws CommandException {
+        if (value != null && value.matches("--?[a-zA-Z].*") && !spec.commandLine().getParseResult().originalArgs().contains("--prefix=" + value)) {
+            String word = Printable.word(Bytes.utf8(value));
+            throw CommandException.usage("usage", "Unknown option: '" + word + "'", "if it is the prefix, write --prefix=" + word);
+        }
     }
 }

@@ -104,7 +104,8 @@ public final class HistoryCommand implements Callable<Integer> {
 
     private void list(ChangeSelection selection) throws CommandException, RequestException {
         Moment end = until == null ? null : Moment.parse("--until", until);
-        long first = since.revision(invocation);
+        // only the plain history of a key may begin wherever the user's past begins
+        long first = selection.isPrefix() || isFiltered() ? Math.max(1, since.revision(invocation)) : 0;
         long last = end == null ? 0 : end.revisionOrStart(invocation);
         if (end != null && last < first) {
             throw CommandException.usage("usage", "--until is revision " + last + ", which is before --since, revision " + first, "swap them");

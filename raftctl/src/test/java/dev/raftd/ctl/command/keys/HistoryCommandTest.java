@@ -138,6 +138,20 @@ class HistoryCommandTest {
     }
 
     @Test
+    void aPrefixWithoutAMomentNamesWhatIsCompacted() {
+        member.refuse("GET /v1/backup/changes?prefix=p&since=1&until=7&only=all", ErrorCode.NO_ARCHIVE, null);
+        Run run = withArchive().run("history", "--prefix", "p");
+        assertThat(run.status()).isEqualTo(ExitCode.INCOMPLETE);
+        assertThat(run.err()).contains("from revision 2 to 7 are compacted", "start after revision 7");
+    }
+
+    @Test
+    void aPrefixMayLookLikeAnOption() {
+        assertThat(ctl.run("history", "--prefix=--x").status()).isZero();
+        assertThat(ctl.run("history", "--prefix", "--", "--x").status()).isZero();
+    }
+
+    @Test
     void anArchiveThatBreaksOffIsNeverTakenForWhole() {
         assertThat(withArchive(ArchiveFrame.ofChanges(CHANGES.subList(0, 1))).run("history", "--prefix=p", "--since=2").status()).isNotZero();
     }
@@ -151,10 +165,11 @@ class HistoryCommandTest {
         assertThat(run.status()).as(run.toString()).isEqualTo(status);
         assertThat(run.out()).isEqualTo(WITHOUT_AUTHORS);
         assertThat(ctl.run("history", "k", "--since", "2").status()).isEqualTo(ExitCode.INCOMPLETE);
+        assertThat(ctl.run("history", "k", "--until", "3").err()).contains("the changes from revision 2 to 3 are compacted");
     }
 
     @ParameterizedTest
-    @CsvSource({"--since 3,need a KEY", "--prefix a b,cannot be combined", "k --since 5 --until 4,swap them", "k --since 10,in the future"})
+    @CsvSource({"--since 3,need a KEY", "--prefix a b,cannot be combined", "--prefix --delted,write --prefix=--delted", "k --since 5 --until 4,swap them", "k --since 10,in the future"})
     void contradictoryArgumentsAreRefused(String words, String expected) {
         Run run = ctl.run(("history " + words).split(" ", -1));
         assertThat(run.status()).isEqualTo(ExitCode.USAGE);

@@ -94,6 +94,11 @@ public final class ArchivedChanges {
 
     private void read(TimelineReader timeline, RestorableRange range, StorePoint end) throws RecoveryException {
         ArchivedSnapshot base = TimelineReader.base(range, snapshot -> snapshot.revision() <= listed && snapshot.index() <= end.index());
+        StorePoint branch = timeline.files().timeline().branch();
+        if (listed > 0 && listed >= branch.revision() && base.index() == branch.index()) {
+            // no entry lies between the parent's end and this snapshot, so a restore has skipped the revisions
+            listed = Math.max(listed, Math.min(base.revision(), end.revision()));
+        }
         while (base != null) {
             timeline.files().begin("loading revision " + base.revision(), base.sizeBytes());
             try (ArchiveReplay replay = timeline.load(base)) {
@@ -172,7 +177,7 @@ public final class ArchivedChanges {
         }
     }
 
-    /// A restore skips whole steps of revisions, which have no changes.
+    /// Whole steps of revisions have no changes, also if the archive lacks the snapshot of the restore that has skipped them.
     private void skipTo(long revision) {
         if (listed == 0 || revision <= listed) {
             return;
