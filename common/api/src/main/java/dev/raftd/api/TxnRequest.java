@@ -48,7 +48,7 @@ public record TxnRequest(@JsonProperty("if") @Nullable List<TxnCondition> condit
     /// @param lease    the lease for `put`, hexadecimal
     /// @param prefix   whether `get` and `delete` apply to all keys with this prefix
     /// @param txn      a nested transaction
-    /// @param end      `get` and `delete` apply to the keys up to but excluding this one; empty for no upper bound
+    /// @param end      `get` and `delete` apply to the keys up to but excluding this one; one zero byte for no upper bound
     /// @param previous whether `put` and `delete` return the keys as they were
     /// @param keep     what `put` does not change: `value`, `lease` or both
     @JsonInclude(JsonInclude.Include.NON_NULL)

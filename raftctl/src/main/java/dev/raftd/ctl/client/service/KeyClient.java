@@ -141,15 +141,6 @@ public final class KeyClient {
                 : e;
     }
 
-    /// A page of the changes of a key, beginning with the oldest ones.
-    ///
-    /// @param token the previous page's `next` field, null for the first page
-    public HistoryResponse history(Bytes key, boolean serializable, @Nullable String token) throws RequestException {
-        RequestTarget target = new RequestTarget(Paths.HISTORY).parameter("key", key).flag("serializable", serializable);
-        target = token == null ? target.flag("oldest", true) : target.parameter("page", token);
-        return cluster.send(ApiRequest.read(target.toString(), HistoryResponse.class));
-    }
-
     /// The newest page of the changes of a key. A member of 0.6.0 serves no other, and does not say whether there are more.
     public HistoryResponse newestChanges(Bytes key, boolean serializable) throws RequestException {
         RequestTarget target = new RequestTarget(Paths.HISTORY).parameter("key", key).flag("serializable", serializable);

@@ -51,13 +51,16 @@ public record KeySpan(Bytes key, Bytes end, boolean prefix) {
         return end.isEmpty();
     }
 
-    /// The end as `/v1` expects it: empty for no upper bound, and null for a single key or a prefix.
+    /// The end for a step of a transaction; null for a single key or a prefix.
+    @Nullable
+    Bytes stepEnd() {
+        return prefix || isSingleKey() ? null : end;
+    }
+
+    /// The end for a list, which is empty for no upper bound.
     @Nullable
     Bytes rangeEnd() {
-        if (prefix || isSingleKey()) {
-            return null;
-        }
-        return end.equals(ZERO) ? Bytes.EMPTY : end;
+        return ZERO.equals(stepEnd()) ? Bytes.EMPTY : stepEnd();
     }
 
     /// The first key of the span. No key is empty.

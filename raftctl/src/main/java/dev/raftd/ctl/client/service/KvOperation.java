@@ -54,7 +54,7 @@ public sealed interface KvOperation {
             };
             ReadOptions read = new ReadOptions(revision == 0 ? null : revision, limit == 0 ? null : limit,
                     order.target().equals(KeyOrder.BY_KEY.target()) ? null : order.target(), flag(order.descending()), only);
-            return new TxnOperation(null, null, null, keys.key(), null, keys.prefix(), null, keys.rangeEnd(), null, null,
+            return new TxnOperation(null, null, null, keys.key(), null, keys.prefix(), null, keys.stepEnd(), null, null,
                     read.equals(ReadOptions.NONE) ? null : read);
         }
 
@@ -68,7 +68,7 @@ public sealed interface KvOperation {
     record DeleteKeys(KeySpan keys, boolean previous) implements KvOperation {
         @Override
         public TxnOperation step() {
-            return new TxnOperation(null, null, null, null, keys.key(), keys.prefix(), null, keys.rangeEnd(), flag(previous), null, null);
+            return new TxnOperation(null, null, null, null, keys.key(), keys.prefix(), null, keys.stepEnd(), flag(previous), null, null);
         }
     }
 

@@ -183,7 +183,7 @@ final class TxnEndpoint {
         if (put != null) {
             return put(put, step);
         }
-        KeyRange keys = prefix ? KeyRange.prefix(key) : step.end() != null ? KvEndpoint.between(key, step.end()) : KeyRange.of(key);
+        KeyRange keys = prefix ? KeyRange.prefix(key) : step.end() != null ? range(key, step.end()) : KeyRange.of(key);
         return get != null
                 ? query(keys, Objects.requireNonNullElse(step.read(), ReadOptions.NONE))
                 : new Operation.Delete(keys, Boolean.TRUE.equals(step.previous()));
@@ -260,6 +260,14 @@ final class TxnEndpoint {
                 KvEndpoint.requestId(request),
                 exchange.reply((CommandResult result) -> ifApplied(exchange, result, applied -> exchange.json(deleteResponses,
                         new DeleteResponse(applied.revision(), ((OperationResult.Deleted) applied.results().getFirst()).count())))));
+    }
+
+    /// An empty end is what an unset variable gives, so it must not select all further keys.
+    private static KeyRange range(Bytes key, Bytes end) throws BadRequestException {
+        if (end.isEmpty()) {
+            throw BadRequestException.invalid("a step has an empty \"end\"; remove it, or use \"\\u0000\" for no upper bound");
+        }
+        return KvEndpoint.between(key, end.equals(KeyRange.ALL.from()) ? Bytes.EMPTY : end);
     }
 
     static KeyChange change(KeyVersion v, @Nullable KeyVersion previous) {

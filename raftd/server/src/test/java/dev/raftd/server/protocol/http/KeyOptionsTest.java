@@ -73,13 +73,13 @@ class KeyOptionsTest extends ServerTest {
         put("a", "2");
         put("c", "1");
         assertThat(found("{'get':'a','end':'c'}")).containsExactly("a=2", "b=3");
-        assertThat(found("{'get':'','end':'','read':{'sort':'value','limit':2}}")).containsExactly("c=1", "a=2");
-        assertThat(found("{'get':'','end':'','read':{'sort':'createRevision','only':'keys'}}")).containsExactly("b=", "c=", "a=");
+        assertThat(found("{'get':'','end':'\\u0000','read':{'sort':'value','limit':2}}")).containsExactly("c=1", "a=2");
+        assertThat(found("{'get':'','end':'\\u0000','read':{'sort':'createRevision','only':'keys'}}")).containsExactly("b=", "c=", "a=");
         assertThat(found("{'get':'','prefix':true,'read':{'sort':'modRevision','descending':true}}")).containsExactly("c=1", "a=2", "b=3");
-        assertThat(found("{'get':'b','end':'','read':{'sort':'version','descending':true,'limit':1}}")).containsExactly("c=1");
-        assertThat(found("{'get':'','end':'','read':{'revision':2}}")).containsExactly("b=3");
-        assertThat(run("{'get':'b','end':'','read':{'only':'count'}}")).endsWith("'results':[{'count':2}]}");
-        assertThat(run("{'get':'b','end':'','read':{'limit':1}}")).contains("'results':[{'more':true,'kvs':[{'key':'b',");
+        assertThat(found("{'get':'b','end':'\\u0000','read':{'sort':'version','descending':true,'limit':1}}")).containsExactly("c=1");
+        assertThat(found("{'get':'','end':'\\u0000','read':{'revision':2}}")).containsExactly("b=3");
+        assertThat(run("{'get':'b','end':'\\u0000','read':{'only':'count'}}")).endsWith("'results':[{'count':2}]}");
+        assertThat(run("{'get':'b','end':'\\u0000','read':{'limit':1}}")).contains("'results':[{'more':true,'kvs':[{'key':'b',");
     }
 
     @Test
@@ -137,6 +137,7 @@ class KeyOptionsTest extends ServerTest {
             {'get':'a','previous':true}              | a step without "put" or "delete" has the field "previous"; remove the field
             {'delete':'a','read':{'limit':1}}        | a step without "get" has the field "read"; remove the field
             {'delete':'a','keep':['value']}          | a step without "put" has the field "keep"; remove the field
+            {'delete':'a','end':''}                  | a step has an empty "end"; remove it, or use "\\u0000" for no upper bound
             {'delete':'a','end':'b','prefix':true}   | a step has both "end" and "prefix"; remove "prefix"
             {'put':'a','value':'1','keep':['value']} | a put both sets and keeps its value; remove one of them
             {'put':'a','keep':['lease']}             | a step is incomplete; it needs exactly one of put (with a value), get, delete and txn
