@@ -58,11 +58,6 @@ public final class LeaseClient {
         return cluster.send(ApiRequest.idempotent("POST", target, null, LeaseResponse.class));
     }
 
-    /// Grants a lease with a given id.
-    public LeaseResponse grant(long ttlSeconds, String id) throws RequestException {
-        return cluster.send(cluster.unrepeatableWrite("POST", Paths.LEASES, new LeaseRequest(ttlSeconds, id), LeaseResponse.class));
-    }
-
     /// Grants those of the leases that do not exist, which is safe to repeat.
     ///
     /// @param leases at most [LeaseBatchRequest#LEASES_MAX]
