@@ -394,7 +394,8 @@ public final class ImportReader {
 
     private MalformedExportException malformed(String problem) {
         JsonNode key = current.has("key") ? current.path("key") : current.path("Key");
-        return new MalformedExportException("line " + line + (key.isTextual() ? " (key " + name(key.textValue()) + ")" : "") + " " + problem);
+        return new MalformedExportException(
+                "line " + line + (key.isTextual() ? " (key " + name(key.textValue()) + ")" : "") + " " + problem);
     }
 
     /// The current record's key. Only etcdctl encodes it.

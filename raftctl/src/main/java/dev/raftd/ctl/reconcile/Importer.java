@@ -169,7 +169,8 @@ public final class Importer {
     /// Reads single keys instead of a range, for which the user may have no permission.
     private void read(List<ImportedKey> keys, Map<Bytes, KeyValue> present) throws RequestException {
         position = keys.getFirst();
-        TxnResponse response = BatchJson.gets(Batches.groups(keys.stream().map(ImportedKey::key).toList(), Batches.GROUP_KEYS)).read(cluster);
+        TxnResponse response = BatchJson.gets(Batches.groups(keys.stream().map(ImportedKey::key).toList(), Batches.GROUP_KEYS))
+                .read(cluster);
         revision = response.revision();
         collect(response.results(), present);
     }

@@ -176,8 +176,11 @@ public final class ImportCommand implements Callable<Integer> {
             throw CommandException.usage("malformed_import", e.getMessage() + soFar(importer.written(), 0),
                     "correct the file and import it again");
         } catch (IOException e) {
-            throw CommandException.io("cannot read " + source + (importer.written() == 0 ? "" : " after " + importer.written()
-                    + " keys were written"), e);
+            throw CommandException.io("cannot read " + source + (importer.written() == 0
+                    ? ""
+                    : " after " + importer.written()
+                            + " keys were written"),
+                    e);
         } catch (RequestException e) {
             ImportedKey key = importer.position();
             throw located(e, "line " + key.line() + " (key " + ImportedKey.name(key.key()) + ")", soFar(importer.written(), 0));

@@ -353,7 +353,9 @@ public final class RevertCommand implements Callable<Integer> {
             });
             writer.flush();
         } catch (RequestException e) {
-            throw e.reworded("at key " + Printable.word(writer.position()) + ": " + e.problem().detail() + "; " + writer.written() + " of " + keys(plan.counts().writes()) + " were reverted before that",
+            throw e.reworded(
+                    "at key " + Printable.word(writer.position()) + ": " + e.problem().detail() + "; " + writer.written() + " of "
+                            + keys(plan.counts().writes()) + " were reverted before that",
                     e.problem().next());
         }
     }

@@ -53,7 +53,8 @@ final class AccessTest extends UsersServerTest {
             "{\"leases\":[{\"id\":\"2a\",\"ttlSeconds\":5}]}", "member_add",
             "{\"id\":2,\"learner\":true,\"peerUrl\":\"http://127.0.0.1:1\"}",
             "member_replace", "{\"id\":2,\"peerUrl\":\"http://127.0.0.1:1\"}", "transfer", "{\"to\":2}");
-    private static final Map<String, String> QUERIES = Map.of("kv_delete_prefix", "?prefix=a", "changes", "?prefix=a", "history", "?key=a", "authors", "?key=a",
+    private static final Map<String, String> QUERIES = Map.of("kv_delete_prefix", "?prefix=a", "changes", "?prefix=a", "history", "?key=a",
+            "authors", "?key=a",
             "watch", "?key=a", "journey", "?index=1", "journey_cluster", "?index=1", "backup_revision", "?time=1", "backup_keys",
             "?revision=1");
 
@@ -142,7 +143,7 @@ final class AccessTest extends UsersServerTest {
         assertThat(paths(route -> route.access() == Access.ROOT)).contains(Paths.LOG, Paths.READY, Paths.READY_STREAM, Paths.JOURNEY,
                 Paths.JOURNEY_CLUSTER, Paths.LIVE, Paths.SNAPSHOT, Paths.RECORD, Paths.PROCESS_LOG, Paths.BACKUP,
                 Paths.BACKUP_VERIFY, Paths.BACKUP_ACCEPT, Paths.BACKUP_TAKE_OVER, Paths.BACKUP_REVISION, Paths.BACKUP_KEYS,
-                Paths.BACKUP_CHANGES,                "/v3/maintenance/snapshot");
+                Paths.BACKUP_CHANGES, "/v3/maintenance/snapshot");
     }
 
     @Test
