@@ -39,10 +39,12 @@ public final class DiffOutput {
             Long atMillis = row.atMillis();
             ChangeDiff diff = ChangeDiff.of(row.change(), row.author(), atMillis == null ? null : Instant.ofEpochMilli(atMillis),
                     showsSecrets);
-            invocation.show(new DatedDiff(diff, atMillis, row.user()), (_, out) -> DiffView.print(diff, showsKeys, row.timeAndClient(), out));
+            invocation.show(new DatedDiff(diff, atMillis, row.user()),
+                    (_, out) -> DiffView.print(diff, showsKeys, row.timeAndClient(), out));
             truncatedRevision = diff.isTruncated() ? diff.revision() : truncatedRevision;
             if (error == null && diff.error() != null) {
-                error = (showsKeys ? "for " + Printable.quoted(diff.key()) + " " : "") + "at revision " + diff.revision() + ", " + diff.error();
+                error = (showsKeys ? "for " + Printable.quoted(diff.key()) + " " : "") + "at revision " + diff.revision() + ", "
+                        + diff.error();
             }
         }
     }

@@ -65,7 +65,8 @@ public final class PrefixOption {
 
     /// picocli takes an unknown option after `--prefix` for its value, which would select no key.
     private void rejectMistypedOption() throws CommandException {
-        if (value != null && value.matches("--?[a-zA-Z].*") && !spec.commandLine().getParseResult().originalArgs().contains("--prefix=" + value)) {
+        if (value != null && value.matches("--?[a-zA-Z].*")
+                && !spec.commandLine().getParseResult().originalArgs().contains("--prefix=" + value)) {
             String word = Printable.word(Bytes.utf8(value));
             throw CommandException.usage("usage", "Unknown option: '" + word + "'", "if it is the prefix, write --prefix=" + word);
         }

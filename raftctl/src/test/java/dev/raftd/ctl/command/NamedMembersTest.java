@@ -48,7 +48,7 @@ class NamedMembersTest {
 
     @Test
     void aMistakeInTheCommandLineDoesNotAskForNames() {
-        assertThat(Ctl.at(member.url()).onScreen().run("status", Long.toString(ID)).err()).contains("'" + ID + "'");
+        assertThat(Ctl.at(member.url()).onScreen().run("version", Long.toString(ID)).err()).contains("'" + ID + "'");
         assertThat(member.requests()).isEmpty();
     }
 }

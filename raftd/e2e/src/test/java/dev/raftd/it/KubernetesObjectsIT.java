@@ -272,8 +272,10 @@ final class KubernetesObjectsIT {
 
             assertThat(store.raftctl("history", "--prefix", "/registry/", "--since", since, "--deleted"))
                     .contains("/registry/secrets/demo/db", "/registry/configmaps/demo/late", "/registry/namespaces/demo");
-            store.pipeToKubectl(store.raftctl("get", "--prefix", "/registry/", "--at", "before-deletion", "--since", since, "--decode", "yaml",
-                    "--for-apply"), "apply", "--filename=-");
+            store.pipeToKubectl(
+                    store.raftctl("get", "--prefix", "/registry/", "--at", "before-deletion", "--since", since, "--decode", "yaml",
+                            "--for-apply"),
+                    "apply", "--filename=-");
             ObjectDifference.assertOnly(List.of(), content(objects(store.kubectl(read))), content(before));
         }
     }

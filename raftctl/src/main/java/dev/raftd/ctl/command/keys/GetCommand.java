@@ -137,7 +137,8 @@ public final class GetCommand implements Callable<Integer> {
                     "remove END, --from-key, --sort-by, --order and -w json");
         }
         if (since.isGiven() && !at.isBeforeDeletion()) {
-            throw CommandException.usage("usage", "--since needs --at " + DeletedKeys.MOMENT, "add that, or use 'raftctl history' to list changes");
+            throw CommandException.usage("usage", "--since needs --at " + DeletedKeys.MOMENT,
+                    "add that, or use 'raftctl history' to list changes");
         }
         if (at.isBeforeDeletion()) {
             return print(deletedKeys(keys.key(), isSerializable), detail);
@@ -211,7 +212,8 @@ public final class GetCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--limit must be 0 or more");
         }
         if (isRange() && raw) {
-            throw new ParameterException(spec.commandLine(), "--raw and " + (prefix != null ? "--prefix" : "a range") + " cannot be combined");
+            throw new ParameterException(spec.commandLine(),
+                    "--raw and " + (prefix != null ? "--prefix" : "a range") + " cannot be combined");
         }
         if (raw && (count || keysOnly) || count && keysOnly) {
             throw CommandException.usage("usage", "only one of these is allowed: --raw, --count, --keys-only", "see 'raftctl get --help'");

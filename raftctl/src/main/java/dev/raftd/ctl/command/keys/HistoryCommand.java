@@ -84,7 +84,8 @@ public final class HistoryCommand implements Callable<Integer> {
         String prefix = prefixOption.orKey(name);
         String key = prefix != null ? prefix : name;
         if (key == null && (diff.isOn() || isFiltered())) {
-            throw CommandException.usage("usage", (diff.isOn() ? "--diff needs" : "--since, --until and --deleted need") + " a KEY or --prefix",
+            throw CommandException.usage("usage",
+                    (diff.isOn() ? "--diff needs" : "--since, --until and --deleted need") + " a KEY or --prefix",
                     "name the keys, or use --prefix '' for all; 'raftctl why --since' shows incidents");
         }
         if (key == null) {
@@ -108,7 +109,8 @@ public final class HistoryCommand implements Callable<Integer> {
         long first = selection.isPrefix() || isFiltered() ? Math.max(1, since.revision(invocation)) : 0;
         long last = end == null ? 0 : end.revisionOrStart(invocation);
         if (end != null && last < first) {
-            throw CommandException.usage("usage", "--until is revision " + last + ", which is before --since, revision " + first, "swap them");
+            throw CommandException.usage("usage", "--until is revision " + last + ", which is before --since, revision " + first,
+                    "swap them");
         }
         AuthorLookup authors = new AuthorLookup(invocation, selection);
         ChangeFeed feed;
@@ -134,7 +136,8 @@ public final class HistoryCommand implements Callable<Integer> {
 
     private static void requireNone(List<ChangeFeed.Gap> gaps) throws CommandException {
         if (!gaps.isEmpty()) {
-            throw CommandException.incomplete(gaps.stream().map(ChangeFeed.Gap::text).collect(Collectors.joining("; ")), gaps.getLast().next());
+            throw CommandException.incomplete(gaps.stream().map(ChangeFeed.Gap::text).collect(Collectors.joining("; ")),
+                    gaps.getLast().next());
         }
     }
 
@@ -151,7 +154,8 @@ public final class HistoryCommand implements Callable<Integer> {
                 json.end(envelope);
             }
         } else {
-            print(selection, source, new AuthoredChange.ChangeTable(selection.isPrefix(), describe.valueText(invocation), invocation.out())::print);
+            print(selection, source,
+                    new AuthoredChange.ChangeTable(selection.isPrefix(), describe.valueText(invocation), invocation.out())::print);
         }
     }
 

@@ -109,7 +109,8 @@ public final class WatchCommand implements Callable<Integer> {
             throw CommandException.usage("usage", "--rev must be 0 or more", "see 'raftctl watch --help'");
         }
         if (Stream.of(initial, from != null, since.isGiven(), revision > 0).filter(isSet -> isSet).count() > 1) {
-            throw CommandException.usage("usage", "only one of these is allowed: --initial, --since, --from, --rev", "see 'raftctl watch --help'");
+            throw CommandException.usage("usage", "only one of these is allowed: --initial, --since, --from, --rev",
+                    "see 'raftctl watch --help'");
         }
         if (end != null && (prefix || initial)) {
             throw CommandException.usage("usage", (prefix ? "--prefix" : "--initial") + " and END cannot be combined",

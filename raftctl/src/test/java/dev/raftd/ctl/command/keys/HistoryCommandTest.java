@@ -90,7 +90,8 @@ class HistoryCommandTest {
     void jsonOnlyAddsTheTimeAndTheAuthor() {
         member.on("GET /v1/authors?key=k&revisions=4%2C8", new ChangeAuthors(List.of(AUTHOR), List.of(), null));
         String out = ctl.run("history", "k", "-o", "json").out();
-        assertThat(out).contains("\"version\":0,\"atMillis\":" + AT_MILLIS + ",\"author\":{\"revision\":8,\"atMillis\":" + AT_MILLIS + ",\"client\":{\"name\":\"alice\"");
+        assertThat(out).contains("\"version\":0,\"atMillis\":" + AT_MILLIS + ",\"author\":{\"revision\":8,\"atMillis\":" + AT_MILLIS
+                + ",\"client\":{\"name\":\"alice\"");
         assertThat(out.replaceFirst(",\"atMillis\":.*\"member\":2}", "")).isEqualTo(JSON);
     }
 
@@ -108,7 +109,8 @@ class HistoryCommandTest {
     }
 
     private static PastChange past(String key, String value, long revision, long version) {
-        return new PastChange(new KeyValue(Bytes.utf8(key), Bytes.utf8(value), version == 0 ? 0 : 1, revision, version, 0), null, null, null);
+        return new PastChange(new KeyValue(Bytes.utf8(key), Bytes.utf8(value), version == 0 ? 0 : 1, revision, version, 0), null, null,
+                null);
     }
 
     /// A member whose store is compacted at revision 7, and whose archive answers with these frames.
@@ -153,7 +155,8 @@ class HistoryCommandTest {
 
     @Test
     void anArchiveThatBreaksOffIsNeverTakenForWhole() {
-        assertThat(withArchive(ArchiveFrame.ofChanges(CHANGES.subList(0, 1))).run("history", "--prefix=p", "--since=2").status()).isNotZero();
+        assertThat(withArchive(ArchiveFrame.ofChanges(CHANGES.subList(0, 1))).run("history", "--prefix=p", "--since=2").status())
+                .isNotZero();
     }
 
     @ParameterizedTest
@@ -169,7 +172,8 @@ class HistoryCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--since 3,need a KEY", "--prefix a b,cannot be combined", "--prefix --delted,write --prefix=--delted", "k --since 5 --until 4,swap them", "k --since 10,in the future"})
+    @CsvSource({"--since 3,need a KEY", "--prefix a b,cannot be combined", "--prefix --delted,write --prefix=--delted",
+            "k --since 5 --until 4,swap them", "k --since 10,in the future"})
     void contradictoryArgumentsAreRefused(String words, String expected) {
         Run run = ctl.run(("history " + words).split(" ", -1));
         assertThat(run.status()).isEqualTo(ExitCode.USAGE);
@@ -179,8 +183,9 @@ class HistoryCommandTest {
     /// A member that cannot list the changes of a span, and returns these as the newest ones.
     private Ctl ofRelease060(KeyChange... changes) {
         member.refuse("GET /v1/changes?key=old&since=0&until=1&only=all", ErrorCode.NOT_FOUND, null)
-                .refuse("GET /v1/changes?key=old&since=0&until=1&only=all&previous=true", ErrorCode.NOT_FOUND, null).on("GET /v1/history?key=old",
-                new HistoryResponse(9_000, List.of(changes), null));
+                .refuse("GET /v1/changes?key=old&since=0&until=1&only=all&previous=true", ErrorCode.NOT_FOUND, null)
+                .on("GET /v1/history?key=old",
+                        new HistoryResponse(9_000, List.of(changes), null));
         return ctl;
     }
 

@@ -129,7 +129,8 @@ final class PastKeysIT {
     void lsAndExportReadTheArchive() {
         assertThat(succeeded(root().run("export", "--prefix", "old/p", "--at", oldTime.toString())))
                 .isEqualTo("{\"key\":\"old/plain\",\"value\":\"text\"}\n");
-        assertThat(succeeded(root().run("ls", "old/", "--at", oldRevision))).contains("old/plain", "old/secret").doesNotContain("more keys");
+        assertThat(succeeded(root().run("ls", "old/", "--at", oldRevision))).contains("old/plain", "old/secret")
+                .doesNotContain("more keys");
         assertThat(succeeded(root().run("ls", "old/", "--at", oldRevision, "--limit", "1"))).contains("old/plain", "more keys exist");
         assertThat(succeeded(root().run("ls", "old/none", "--at", oldRevision, "-o", "json"))).endsWith("\"kvs\":[],\"next\":null}\n");
     }
@@ -156,8 +157,10 @@ final class PastKeysIT {
 
     @Test
     void theChangesOfAPrefixNeedThePermissionsOfAPastRead() throws IOException {
-        JsonNode changes = Member.JSON.readTree(succeeded(root().run("history", "--prefix", "old/", "--since", "1d", "-o", "json"))).get("changes");
-        assertThat(changes).extracting(change -> change.get("key").asText() + " " + change.get("version") + " " + change.get("user").asText())
+        JsonNode changes = Member.JSON.readTree(succeeded(root().run("history", "--prefix", "old/", "--since", "1d", "-o", "json")))
+                .get("changes");
+        assertThat(changes)
+                .extracting(change -> change.get("key").asText() + " " + change.get("version") + " " + change.get("user").asText())
                 .containsExactly("old/plain 1 root", "old/secret 1 root", "old/plain 0 root", "old/secret 0 root");
         Ctl alice = as("alice:wonder");
         Run archived = alice.run("history", "--prefix", "old/", "--since", oldRevision);

@@ -70,7 +70,8 @@ final class ModelledStore implements AutoCloseable {
     /// Starts a member that compacts only on request.
     ModelledStore(Path dir, String... flags) throws IOException {
         this.dir = dir;
-        cluster = RealCluster.steady(dir, 1, Stream.concat(Stream.of("--auto-compaction-retention", "0", "--unsafe-no-fsync"), Stream.of(flags)).toArray(String[]::new));
+        cluster = RealCluster.steady(dir, 1,
+                Stream.concat(Stream.of("--auto-compaction-retention", "0", "--unsafe-no-fsync"), Stream.of(flags)).toArray(String[]::new));
         member = cluster.members().getFirst();
     }
 

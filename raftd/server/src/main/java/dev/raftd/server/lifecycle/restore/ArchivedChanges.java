@@ -115,7 +115,8 @@ public final class ArchivedChanges {
             throws RecoveryException {
         follow(replay, end.revision());
         ChunkCursor chunks = files.chunks(replay.index(), end.index());
-        files.begin("replaying from revision " + replay.revision(), ArchiveFiles.call(() -> chunks.bytesAhead(chunk -> chunk.revision() <= until)));
+        files.begin("replaying from revision " + replay.revision(),
+                ArchiveFiles.call(() -> chunks.bytesAhead(chunk -> chunk.revision() <= until)));
         long replayedBytes = 0;
         while (chunks.hasNext() && replay.revision() <= end.revision()) {
             ChunkCursor.ChunkContent content = files.read(chunks);

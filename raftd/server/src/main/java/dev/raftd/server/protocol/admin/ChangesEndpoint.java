@@ -104,7 +104,8 @@ final class ChangesEndpoint {
         // the changes of the compacted revision itself have lost their previous values
         boolean isCompacted = from.revision() > 0 && from.revision() <= store.compactedRevision();
         return isCompacted
-                ? Failure.notApplied(ErrorCode.REVISION_COMPACTED, "the changes up to revision " + store.compactedRevision() + " are compacted")
+                ? Failure.notApplied(ErrorCode.REVISION_COMPACTED,
+                        "the changes up to revision " + store.compactedRevision() + " are compacted")
                 : null;
     }
 }

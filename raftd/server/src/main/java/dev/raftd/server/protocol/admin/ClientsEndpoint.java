@@ -82,7 +82,9 @@ final class ClientsEndpoint {
     private static Set<Long> numbers(Query query, String name) throws BadRequestException {
         String text = query.text(name);
         try {
-            Set<Long> numbers = text == null ? Set.of() : Stream.of(text.split(",", -1)).map(Long::parseUnsignedLong).collect(Collectors.toSet());
+            Set<Long> numbers = text == null
+                    ? Set.of()
+                    : Stream.of(text.split(",", -1)).map(Long::parseUnsignedLong).collect(Collectors.toSet());
             if (numbers.size() < AUTHORS_MAX) {
                 return numbers;
             }

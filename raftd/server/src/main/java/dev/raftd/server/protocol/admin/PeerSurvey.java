@@ -50,7 +50,8 @@ final class PeerSurvey<T> {
     void ask(Caller caller, String target, Set<Long> except, Reply<List<PeerAnswer<Member, T>>> reply) {
         gate.members().list(caller, reply.after((MembersResponse all) -> {
             List<CompletableFuture<PeerAnswer<Member, T>>> pending = all.members().stream()
-                    .filter(member -> member.id() != self && !except.contains(member.id())).map(member -> ask(caller, member, target)).toList();
+                    .filter(member -> member.id() != self && !except.contains(member.id())).map(member -> ask(caller, member, target))
+                    .toList();
             Uncaught.watch(FanOut.gather(pending).thenAccept(reply::ok));
         }));
     }

@@ -102,7 +102,8 @@ final class HistoryEndpoint {
     }
 
     private HistoryResponse page(List<KeyVersion> history, Cursor cursor, int limit) {
-        List<KeyVersion> rest = history.subList(0, KeyVersion.countUpTo(history, cursor.start == 0 ? cursor.revision : cursor.start)).reversed();
+        List<KeyVersion> rest = history.subList(0, KeyVersion.countUpTo(history, cursor.start == 0 ? cursor.revision : cursor.start))
+                .reversed();
         int count = fittingCount(rest, limit);
         List<KeyChange> changes = rest.subList(0, count).stream().map(version -> TxnEndpoint.change(version, null)).toList();
         String next = count < rest.size() ? cursor.textAt(rest.get(count).modRevision()) : null;
