@@ -646,8 +646,8 @@ function _picocli_raftctl_get() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--from-key' '--print-value-only' '--prefix' '--keys-only' '--count' '--count-only' '--serializable' '--raw' '--for-apply' '--describe' '--insecure-skip-tls-verify' '-h' '--help'"
-  local arg_opts="'--sort-by' '--order' '--consistency' '--limit' '--rev' '--revision' '--at' '--decode' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local flag_opts="'--from-key' '--print-value-only' '--keys-only' '--count' '--count-only' '--serializable' '--raw' '--for-apply' '--describe' '--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--sort-by' '--order' '--consistency' '--prefix' '--limit' '--at' '--rev' '--revision' '--since' '--decode' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
@@ -663,13 +663,19 @@ function _picocli_raftctl_get() {
     '--consistency')
       return
       ;;
+    '--prefix')
+      return
+      ;;
     '--limit')
+      return
+      ;;
+    '--at')
       return
       ;;
     '--rev'|'--revision')
       return
       ;;
-    '--at')
+    '--since')
       return
       ;;
     '--decode')
@@ -724,8 +730,8 @@ function _picocli_raftctl_del() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--from-key' '--prev' '--prev-kv' '--range' '--prefix' '--insecure-skip-tls-verify' '-h' '--help'"
-  local arg_opts="'--if-revision' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local flag_opts="'--from-key' '--prev' '--prev-kv' '--range' '--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--if-revision' '--prefix' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
@@ -733,6 +739,9 @@ function _picocli_raftctl_del() {
 
   case ${prev_word} in
     '--if-revision')
+      return
+      ;;
+    '--prefix')
       return
       ;;
     '--cacert')
@@ -785,13 +794,22 @@ function _picocli_raftctl_ls() {
 
   local commands=""
   local flag_opts="'--serializable' '--describe' '--insecure-skip-tls-verify' '-h' '--help'"
-  local arg_opts="'--limit' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local arg_opts="'--prefix' '--at' '--rev' '--revision' '--limit' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
   type compopt &>/dev/null && compopt +o default
 
   case ${prev_word} in
+    '--prefix')
+      return
+      ;;
+    '--at')
+      return
+      ;;
+    '--rev'|'--revision')
+      return
+      ;;
     '--limit')
       return
       ;;
@@ -845,13 +863,16 @@ function _picocli_raftctl_du() {
 
   local commands=""
   local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
-  local arg_opts="'--depth' '--limit' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local arg_opts="'--prefix' '--depth' '--limit' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
   type compopt &>/dev/null && compopt +o default
 
   case ${prev_word} in
+    '--prefix')
+      return
+      ;;
     '--depth')
       return
       ;;
@@ -907,15 +928,21 @@ function _picocli_raftctl_watch() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--prefix' '--initial' '--prev' '--prev-kv' '--describe' '--diff' '--show-secrets' '--insecure-skip-tls-verify' '-h' '--help'"
-  local arg_opts="'--end' '--from' '--rev' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local flag_opts="'--initial' '--prev' '--prev-kv' '--describe' '--diff' '--show-secrets' '--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--prefix' '--end' '--since' '--from' '--rev' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
   type compopt &>/dev/null && compopt +o default
 
   case ${prev_word} in
+    '--prefix')
+      return
+      ;;
     '--end')
+      return
+      ;;
+    '--since')
       return
       ;;
     '--from')
@@ -1219,14 +1246,23 @@ function _picocli_raftctl_history() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--serializable' '--describe' '--diff' '--show-secrets' '--insecure-skip-tls-verify' '-h' '--help'"
-  local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local flag_opts="'--deleted' '--serializable' '--describe' '--diff' '--show-secrets' '--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--prefix' '--since' '--until' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
   type compopt &>/dev/null && compopt +o default
 
   case ${prev_word} in
+    '--prefix')
+      return
+      ;;
+    '--since')
+      return
+      ;;
+    '--until')
+      return
+      ;;
     '--cacert')
       return
       ;;
@@ -1276,8 +1312,8 @@ function _picocli_raftctl_revert() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--all' '--deleted-only' '--detach-ended-leases' '--dry-run' '-y' '--yes' '--insecure-skip-tls-verify' '-h' '--help'"
-  local arg_opts="'--prefix' '--to' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local flag_opts="'--all' '--deleted-only' '--detach-ended-leases' '--bypass-api-server' '--dry-run' '-y' '--yes' '--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--prefix' '--to' '--at' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
@@ -1287,7 +1323,7 @@ function _picocli_raftctl_revert() {
     '--prefix')
       return
       ;;
-    '--to')
+    '--to'|'--at')
       return
       ;;
     '--cacert')
@@ -1397,14 +1433,20 @@ function _picocli_raftctl_export() {
 
   local commands=""
   local flag_opts="'--serializable' '--insecure-skip-tls-verify' '-h' '--help'"
-  local arg_opts="'--rev' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local arg_opts="'--prefix' '--at' '--rev' '--revision' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
   type compopt &>/dev/null && compopt +o default
 
   case ${prev_word} in
-    '--rev')
+    '--prefix')
+      return
+      ;;
+    '--at')
+      return
+      ;;
+    '--rev'|'--revision')
       return
       ;;
     '--cacert')
@@ -1456,14 +1498,17 @@ function _picocli_raftctl_import() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--empty-values' '--detach-ended-leases' '--insecure-skip-tls-verify' '-h' '--help'"
-  local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local flag_opts="'--prune' '--dry-run' '--empty-values' '--detach-ended-leases' '--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--prefix' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
   type compopt &>/dev/null && compopt +o default
 
   case ${prev_word} in
+    '--prefix')
+      return
+      ;;
     '--cacert')
       return
       ;;
@@ -2412,14 +2457,17 @@ function _picocli_raftctl_log() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--all' '--insecure-skip-tls-verify' '-h' '--help'"
-  local arg_opts="'--from' '--to' '--limit' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local flag_opts="'--all' '--follow' '--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--member' '--from' '--to' '--limit' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
   type compopt &>/dev/null && compopt +o default
 
   case ${prev_word} in
+    '--member')
+      return
+      ;;
     '--from')
       return
       ;;
@@ -2479,13 +2527,19 @@ function _picocli_raftctl_ready() {
 
   local commands=""
   local flag_opts="'--follow' '--no-heartbeats' '--insecure-skip-tls-verify' '-h' '--help'"
-  local arg_opts="'--last' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local arg_opts="'--member' '--entry' '--last' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
   type compopt &>/dev/null && compopt +o default
 
   case ${prev_word} in
+    '--member')
+      return
+      ;;
+    '--entry')
+      return
+      ;;
     '--last')
       return
       ;;
@@ -2666,13 +2720,16 @@ function _picocli_raftctl_journey() {
 
   local commands=""
   local flag_opts="'--last' '--mermaid' '--insecure-skip-tls-verify' '-h' '--help'"
-  local arg_opts="'--key' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout'"
+  local arg_opts="'--revision' '--key' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
   type compopt &>/dev/null && compopt +o default
 
   case ${prev_word} in
+    '--revision')
+      return
+      ;;
     '--key')
       return
       ;;

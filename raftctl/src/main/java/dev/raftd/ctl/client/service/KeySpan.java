@@ -60,7 +60,7 @@ public record KeySpan(Bytes key, Bytes end, boolean prefix) {
     /// The end for a list, which is empty for no upper bound.
     @Nullable
     Bytes rangeEnd() {
-        return ZERO.equals(stepEnd()) ? Bytes.EMPTY : stepEnd();
+        return !prefix && end.equals(ZERO) ? Bytes.EMPTY : stepEnd();
     }
 
     /// The first key of the span. No key is empty.

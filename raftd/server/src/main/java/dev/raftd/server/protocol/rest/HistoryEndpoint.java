@@ -20,7 +20,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Lists the changes of a key in pages, from the newest page to the oldest. The cost of a page does not depend on the length of the history.
+/// Lists the changes of a key in pages, from the newest page to the oldest. The cost of a page does not depend on the length
+/// of the history.
 ///
 /// A token names the change with which its page begins. A compaction drops the oldest changes first, so there is no gap between two pages
 /// as long as that change exists.

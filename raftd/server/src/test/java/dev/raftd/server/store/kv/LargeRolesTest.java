@@ -3,7 +3,6 @@ package dev.raftd.server.store.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
-import dev.raftd.server.store.kv.KeyPermission.Type;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,14 +16,14 @@ final class LargeRolesTest {
     private static final AuthState ENABLED = AuthState.CLOSED;
 
     private static KeyPermission reading(int key) {
-        return new KeyPermission(Type.READ, Bytes.utf8("k" + key), Bytes.EMPTY);
+        return new KeyPermission(KeyPermission.Type.READ, Bytes.utf8("k" + key), Bytes.EMPTY);
     }
 
     private static AuthUser user(String name, List<String> roles) {
         return new AuthUser(name, SecretHash.NONE, true, roles, 1);
     }
 
-    private static boolean allows(AuthState state, String user, Type type, KeyRange keys) {
+    private static boolean allows(AuthState state, String user, KeyPermission.Type type, KeyRange keys) {
         return state.authorize(new Requester.User(user, 1), new Requirement.Keys(type, keys)) == null;
     }
 
@@ -56,7 +55,7 @@ final class LargeRolesTest {
             state = state.withUser("u" + i, user("u" + i, List.of("r")));
         }
         for (int i = 0; i < count; i++) {
-            assertThat(allows(state, "u" + i, Type.READ, reading(i).keys())).isTrue();
+            assertThat(allows(state, "u" + i, KeyPermission.Type.READ, reading(i).keys())).isTrue();
         }
     }
 
@@ -66,9 +65,9 @@ final class LargeRolesTest {
         int count = 20_000;
         AuthState state = ENABLED.withUser("u", user("u", IntStream.range(0, count).mapToObj(i -> "r" + i).toList()));
         for (int i = 0; i < count; i++) {
-            assertThat(allows(state, "u", Type.READ, reading(i).keys())).isFalse();
+            assertThat(allows(state, "u", KeyPermission.Type.READ, reading(i).keys())).isFalse();
             state = state.withRole("r" + i, new AuthRole("r" + i, List.of(reading(i))));
-            assertThat(allows(state, "u", Type.READ, reading(i).keys())).isTrue();
+            assertThat(allows(state, "u", KeyPermission.Type.READ, reading(i).keys())).isTrue();
         }
     }
 
@@ -109,9 +108,9 @@ final class LargeRolesTest {
     }
 
     private static void assertDecisions(AuthState state, List<List<KeyPermission>> roles, Random random, long seed) {
-        for (Type type : List.of(Type.READ, Type.WRITE)) {
+        for (KeyPermission.Type type : List.of(KeyPermission.Type.READ, KeyPermission.Type.WRITE)) {
             KeyRangeSet granted = new KeyRangeSet();
-            roles.stream().flatMap(List::stream).filter(each -> each.type() == type || each.type() == Type.READWRITE)
+            roles.stream().flatMap(List::stream).filter(each -> each.type() == type || each.type() == KeyPermission.Type.READWRITE)
                     .forEach(each -> granted.add(each.keys()));
             for (int i = 0; i < 5; i++) {
                 KeyRange keys = permission(random).keys();
@@ -129,7 +128,7 @@ final class LargeRolesTest {
             case 3 -> key + "\0";
             default -> Character.toString(key - 1 + random.nextInt(5));
         };
-        return new KeyPermission(Type.of(random.nextInt(3)), Bytes.utf8(Character.toString(key)), Bytes.utf8(end));
+        return new KeyPermission(KeyPermission.Type.of(random.nextInt(3)), Bytes.utf8(Character.toString(key)), Bytes.utf8(end));
     }
 
     private static List<KeyPermission> sorted(List<KeyPermission> permissions) {
