@@ -28,7 +28,8 @@ public final class StoredValue {
         StoredObject.Encrypted encrypted = StoredObject.Encrypted.of(value);
         if (encrypted != null) {
             throw new UndecodableException("is " + encrypted.summary(),
-                    "only an API server with that key in its --encryption-provider-config can read it");
+                    "only an API server with that key in its --encryption-provider-config can read it; "
+                            + "'raftctl revert --deleted-only' brings it back after a deletion");
         }
         boolean isProtobuf = value.startsWith(StoredObject.PROTOBUF_MAGIC);
         try {

@@ -106,8 +106,13 @@ public final class KeyReader implements KeySource {
     ///
     /// @return the last page
     private RangeResponse readArchive(RequestException failure, long limit, PageVisitor visitor) throws RequestException {
-        if (!usesArchive || !failure.is(ErrorCode.REVISION_COMPACTED)) {
+        if (!failure.is(ErrorCode.REVISION_COMPACTED)) {
             throw failure;
+        }
+        if (!usesArchive) {
+            throw keys.revision() == 0 || keys.end() != null || invocation.isEtcdctlJson()
+                    ? failure
+                    : failure.reworded(failure.problem().detail(), "use a newer revision, or use --at instead of --rev to read the archive");
         }
         try (ProgressLine progress = new ProgressLine(invocation);
                 KeyCursor cursor = new ArchiveClient(cluster, progress::update).keys(keys.prefix(), keys.revision())) {

@@ -52,14 +52,16 @@ public record Moment(String option, String text, @Nullable ZonedDateTime time, Z
                     : withoutArchive(e, "the revision at that time is unknown", next);
             throw explained.reworded(described + ": " + explained.problem().detail(), explained.problem().next());
         }
+        announce(invocation, described + ": revision " + found.revision()
+                + (found.isExact() ? "" : ", which may lack writes of the " + RevisionLookup.TOLERANCE_SECONDS + " s before that time"));
+        return found.revision();
+    }
+
+    private static void announce(Invocation invocation, String text) {
         // with -o json, programs read standard error as one object
         if (!invocation.isJson()) {
-            invocation.session().err().message(described + ": revision " + found.revision()
-                    + (found.isExact()
-                            ? ""
-                            : ", which may lack writes of the " + RevisionLookup.TOLERANCE_SECONDS + " s before that time"));
+            invocation.session().err().message(text);
         }
-        return found.revision();
     }
 
     /// Like [#revision], but a time before the cluster's first change means the empty store. That is right for the bounds of a list of
@@ -70,6 +72,7 @@ public record Moment(String option, String text, @Nullable ZonedDateTime time, Z
         } catch (RequestException e) {
             boolean isUnknown = e.is(ErrorCode.NO_ARCHIVE) || e.is(ErrorCode.NOT_IN_ARCHIVE);
             if (time != null && isUnknown && RevisionLookup.isBeforeFirstChange(invocation.cluster(), time.toInstant().toEpochMilli())) {
+                announce(invocation, option + " is " + TimeText.describe(time, now) + ": revision 1, before the first change");
                 return 1;
             }
             throw e;

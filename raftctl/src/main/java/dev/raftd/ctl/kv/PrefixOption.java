@@ -14,7 +14,7 @@ public final class PrefixOption {
     private static final String SWITCH = "\0";
 
     @Option(names = "--prefix", arity = "0..1", paramLabel = "PREFIX", fallbackValue = SWITCH, //
-            description = "Only the keys that start with PREFIX. It can also be the command's first argument.")
+            description = "Only the keys that start with PREFIX.")
     private @Nullable String value;
 
     @Spec(Spec.Target.MIXEE)

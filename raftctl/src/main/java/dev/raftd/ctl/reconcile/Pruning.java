@@ -41,12 +41,16 @@ public final class Pruning {
     }
 
     public Verdict decide(InputEnd end) {
-        if (unwanted.isEmpty()) {
-            return new Removals(List.of());
-        }
         if (!hasWantedKey) {
             return new Withheld("the input has no key with the prefix",
                     "check the file and --prefix; to delete all keys with a prefix, use 'raftctl del --prefix'");
+        }
+        if (unwanted.isEmpty()) {
+            return new Removals(List.of());
+        }
+        if (unwanted.keySet().stream().anyMatch(key -> key.startsWith(Bytes.utf8(Step.REGISTRY)))) {
+            return new Withheld("it would delete keys under " + Step.REGISTRY + ", which bypasses the Kubernetes API server",
+                    "delete these objects with kubectl, or choose another prefix");
         }
         return switch (end) {
             case COMPLETE -> new Removals(unwanted.values().stream().map(Step::removal).toList());

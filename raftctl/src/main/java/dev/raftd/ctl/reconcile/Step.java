@@ -10,6 +10,9 @@ import java.util.Locale;
 /// @param lease       0 for none
 /// @param modRevision the revision of the key's last change when it was read; 0 if the key did not exist
 public record Step(Effect effect, Bytes key, Bytes value, long lease, long modRevision) {
+    /// Where a Kubernetes API server keeps its objects by default.
+    public static final String REGISTRY = "/registry/";
+
     private static final int SHOWN_VALUE_BYTES_MAX = 60;
 
     /// A [KeptPlan] stores these names.

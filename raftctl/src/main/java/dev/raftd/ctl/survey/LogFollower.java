@@ -69,7 +69,7 @@ public final class LogFollower {
         } catch (RequestException e) {
             if (e.kind() != RequestException.RequestFailure.INTERRUPTED) {
                 boolean isGone = e.kind() == RequestException.RequestFailure.UNREACHABLE || e.is(ErrorCode.SHUTTING_DOWN);
-                throw isGone ? e.reworded(e.problem().detail(), resumption()) : e;
+                throw isGone ? e.reworded(e.problem().detail(), resumption(start.node())) : e;
             }
         } finally {
             member.resume();
@@ -77,8 +77,8 @@ public final class LogFollower {
         return status;
     }
 
-    private String resumption() {
-        return "continue with 'raftctl log --follow --from " + next + "'";
+    private String resumption(long node) {
+        return "continue with 'raftctl log --member " + MemberIds.text(node) + " --follow --from " + next + "'";
     }
 
     /// Returns whether further entries are already committed.
@@ -86,7 +86,7 @@ public final class LogFollower {
         LogResponse page = new InspectClient(member).log(next, null, null);
         if (page.node() != node) {
             throw CommandException.incomplete(MemberIds.member(page.node()) + " answered instead of " + MemberIds.member(node),
-                    resumption() + ", and use -e with the address of one member");
+                    resumption(node) + ", and use -e with the address of one member");
         }
         skipTo(page.entries().isEmpty() ? page.log().firstIndex() : page.entries().getFirst().index());
         List<LogEntry> committed = page.entries().stream().takeWhile(LogEntry::committed).toList();

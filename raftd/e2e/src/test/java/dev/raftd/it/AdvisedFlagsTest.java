@@ -35,7 +35,7 @@ final class AdvisedFlagsTest {
             "--no-block", "--conformance", "--library", "--benchmarks", "--arm64", "--newest-jdk",
             "--now", "--read-only", "--nofile", "--pid", "--ulimit", "--client-cert-file", "--client-key-file", "--enable-grpc-gateway",
             "--max-wals", "--max-snapshots", "--v2-deprecation", "--hex", "--flag", "--set-json", "--show-managed-fields",
-            "--encryption-provider-config", "--enable-native-access");
+            "--encryption-provider-config", "--etcd-prefix", "--enable-native-access");
 
     @Test
     void everyNamedFlagOfAMemberWorksInBothCommands() throws IOException {

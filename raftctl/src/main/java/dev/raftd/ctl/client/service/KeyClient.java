@@ -116,29 +116,25 @@ public final class KeyClient {
 
     private RangeResponse page(KeySelection keys, long limit, @Nullable String token) throws RequestException {
         RequestTarget target = keys.target("limit", Math.min(limit, RangeResponse.KEYS_MAX));
-        return list(token == null ? target : target.parameter("page", token), RangeResponse.class);
+        return list(keys, token == null ? target : target.parameter("page", token), RangeResponse.class);
     }
 
     public CountResponse count(KeySelection keys) throws RequestException {
-        return list(keys.target("count", true), CountResponse.class);
+        return list(keys, keys.target("count", true), CountResponse.class);
     }
 
-    private <T> T list(RequestTarget target, Class<T> answer) throws RequestException {
+    private <T> T list(KeySelection keys, RequestTarget target, Class<T> answer) throws RequestException {
         try {
             return cluster.send(ApiRequest.read(target.toString(), answer));
         } catch (RequestException e) {
-            throw explainingOldMember(e);
+            throw keys.end() != null && e.is(ErrorCode.INVALID_ARGUMENT) ? ofOldMember(e) : e;
         }
     }
 
     /// A member refuses the parameters and fields of later releases. It has no error code of its own for that.
-    private static RequestException explainingOldMember(RequestException e) {
-        String detail = e.problem().detail();
-        boolean isUnknown = (e.is(ErrorCode.INVALID_ARGUMENT) || e.is(ErrorCode.MALFORMED_JSON)) && detail.startsWith("unknown ");
-        return isUnknown
-                ? e.reworded("the member is too old for this command's options (" + detail.split(";", 2)[0] + ")",
-                        "upgrade the member, name an upgraded one with -e, or use etcdctl")
-                : e;
+    private static RequestException ofOldMember(RequestException e) {
+        return e.reworded(e.problem().detail(),
+                "a member of 0.6.0 is too old for this command's options: upgrade it, name an upgraded one with -e, or use etcdctl");
     }
 
     /// The newest page of the changes of a key. A member of 0.6.0 serves no other, and does not say whether there are more.
@@ -168,7 +164,7 @@ public final class KeyClient {
                     ? new TxnAnswer(cluster.send(ApiRequest.idempotent("POST", target, body, JsonAnswer.class)), false)
                     : new TxnAnswer(cluster.writeInSession("POST", target, body, JsonAnswer.class), true);
         } catch (RequestException e) {
-            throw explainingOldMember(e);
+            throw e.is(ErrorCode.MALFORMED_JSON) || (e.is(ErrorCode.INVALID_ARGUMENT) && !target.equals(Paths.TXN)) ? ofOldMember(e) : e;
         }
     }
 

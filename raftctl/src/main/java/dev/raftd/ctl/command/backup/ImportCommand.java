@@ -1,34 +1,37 @@
 package dev.raftd.ctl.command.backup;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.KeyValue;
+import dev.raftd.api.Outcome;
 import dev.raftd.api.Problem;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.service.KeyCursor;
 import dev.raftd.ctl.client.service.KeySelection;
 import dev.raftd.ctl.client.service.LiveLeases;
-import dev.raftd.ctl.files.ImportReader;
 import dev.raftd.ctl.files.ImportReader.MalformedExportException;
+import dev.raftd.ctl.files.ImportReader;
 import dev.raftd.ctl.files.ImportedKey;
 import dev.raftd.ctl.kv.PrefixOption;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.reconcile.Importer;
-import dev.raftd.ctl.reconcile.Pruning;
 import dev.raftd.ctl.reconcile.Pruning.InputEnd;
-import dev.raftd.ctl.reconcile.Step;
+import dev.raftd.ctl.reconcile.Pruning;
 import dev.raftd.ctl.reconcile.Step.Effect;
 import dev.raftd.ctl.reconcile.Step.PlannedKey;
-import dev.raftd.ctl.reconcile.StepCounts;
+import dev.raftd.ctl.reconcile.Step;
 import dev.raftd.ctl.reconcile.StepCounts.PlannedCounts;
+import dev.raftd.ctl.reconcile.StepCounts;
 import dev.raftd.ctl.reconcile.StepWriter;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
 import dev.raftd.ctl.session.FileArgument;
 import dev.raftd.ctl.session.Invocation;
 import dev.raftd.ctl.session.ProgressLine;
+import dev.raftd.ctl.session.TerminationNotice;
 import dev.raftd.text.InvalidTextException;
 import dev.raftd.text.TextInput;
 import java.io.IOException;
@@ -99,19 +102,25 @@ public final class ImportCommand implements Callable<Integer> {
         }
     }
 
+    private record DoneCounts(long written, long unchanged, long deleted) {}
+
     /// @param left    keys that another client has changed during the import
     /// @param outside keys of the file that do not have the prefix
+    private record OmittedCounts(long skipped, long kept, long left, long outside) {}
+
     /// @param planned null unless this is a dry run, as is `keys`
     @JsonInclude(JsonInclude.Include.NON_NULL)
-    private record ImportSummary(long written, long unchanged, long deleted, long skipped, long kept, long left, long outside, int leases,
-            long revision, boolean dryRun, @Nullable PlannedCounts planned, @Nullable List<PlannedKey> keys) {}
+    private record ImportSummary(@JsonUnwrapped DoneCounts done, @JsonUnwrapped OmittedCounts omitted, int leases, long revision,
+            boolean dryRun, @Nullable PlannedCounts planned, @Nullable List<PlannedKey> keys) {}
 
     @Override
     public Integer call() throws CommandException, RequestException {
         Bytes prefix = prefix();
         Cluster cluster = invocation.cluster();
         LiveLeases leases = new LiveLeases(cluster);
-        try (ProgressLine progress = new ProgressLine(invocation)) {
+        // standard input is closed once it is read
+        boolean isFile = Files.isRegularFile(FileArgument.isInput(file) ? Path.of("/dev/stdin") : file);
+        try (TerminationNotice _ = new TerminationNotice(invocation, this::terminated); ProgressLine progress = new ProgressLine(invocation)) {
             Importer importer = new Importer(cluster, leases, detachEndedLeases, dryRun, step -> report(step, progress), left::add);
             ImportReader reader = new ImportReader(emptyValues, key -> {
                 if (key.key().startsWith(prefix)) {
@@ -133,16 +142,22 @@ public final class ImportCommand implements Callable<Integer> {
                 }
                 left.add(step.key());
             });
-            Pruning.Verdict verdict = pruning.decide(end(reader));
+            Pruning.Verdict verdict = prune ? pruning.decide(end(reader, isFile)) : new Pruning.Removals(List.of());
             if (verdict instanceof Pruning.Removals(List<Step> steps)) {
                 delete(steps, deleter, importer.written(), progress);
             }
             progress.clear();
-            invocation.show(new ImportSummary(importer.written(), importer.unchanged(), deleter.written(), unwritten.of(Effect.SKIP),
-                    unwritten.kept(), left.count, outside.count, leases.grantedCount(), Math.max(importer.revision(), deleter.revision()),
+            invocation.show(new ImportSummary(new DoneCounts(importer.written(), importer.unchanged(), deleter.written()),
+                    new OmittedCounts(unwritten.of(Effect.SKIP), unwritten.kept(), left.count, outside.count),
+                    leases.grantedCount(), Math.max(importer.revision(), deleter.revision()),
                     dryRun, dryRun ? unwritten.planned() : null, dryRun ? plannedKeys : null), this::print);
             return warn(reader, verdict);
         }
+    }
+
+    private Problem terminated() {
+        return Problem.of(0, "interrupted", "the import was stopped before its end", dryRun ? null : Outcome.UNKNOWN,
+                "import the file again; keys that were written are not written twice");
     }
 
     /// Empty for all keys.
@@ -187,11 +202,10 @@ public final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private InputEnd end(ImportReader reader) {
+    private static InputEnd end(ImportReader reader, boolean isFile) {
         if (reader.isLimited()) {
             return InputEnd.LIMITED;
         }
-        boolean isFile = Files.isRegularFile(FileArgument.isInput(file) ? Path.of("/dev/stdin") : file);
         return isFile || reader.hasMarkedEnd() ? InputEnd.COMPLETE : InputEnd.UNMARKED;
     }
 
@@ -231,13 +245,14 @@ public final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private void print(ImportSummary done, LineOutput out) {
+    private void print(ImportSummary summary, LineOutput out) {
+        DoneCounts done = summary.done;
         if (dryRun) {
             out.line(unwritten.text() + ", " + done.unchanged + " unchanged");
             out.line("nothing was changed");
         } else {
             out.line("wrote " + done.written + " keys, " + done.unchanged + " were unchanged" + (prune ? ", deleted " + done.deleted : "")
-                    + "  revision " + done.revision);
+                    + "  revision " + summary.revision);
         }
     }
 

@@ -21,8 +21,9 @@ import dev.raftd.ctl.reconcile.RevertPlan;
 import dev.raftd.ctl.reconcile.RevertPlanner;
 import dev.raftd.ctl.reconcile.Step.Effect;
 import dev.raftd.ctl.reconcile.Step.PlannedKey;
-import dev.raftd.ctl.reconcile.StepCounts;
+import dev.raftd.ctl.reconcile.Step;
 import dev.raftd.ctl.reconcile.StepCounts.PlannedCounts;
+import dev.raftd.ctl.reconcile.StepCounts;
 import dev.raftd.ctl.reconcile.StepWriter;
 import dev.raftd.ctl.session.CommandException;
 import dev.raftd.ctl.session.ExitCode;
@@ -58,8 +59,6 @@ import picocli.CommandLine.Parameters;
 public final class RevertCommand implements Callable<Integer> {
     /// The number of keys that a preview lists before its question.
     private static final int PREVIEW_KEYS = 50;
-    /// Where a Kubernetes API server keeps its objects by default.
-    private static final String REGISTRY = "/registry/";
     private static final String KUBERNETES_KEYS = "kubernetes_keys";
     private static final String CONTINUE = "to continue with the same target, run: ";
     /// Before the preview, these errors mean that the user must choose another target.
@@ -97,7 +96,7 @@ public final class RevertCommand implements Callable<Integer> {
     @Option(names = "--detach-ended-leases", description = "Put back keys whose lease has ended, without a lease (default: skip them).")
     private boolean detachEndedLeases;
 
-    @Option(names = "--bypass-api-server", description = "Also change and delete the objects of Kubernetes, under " + REGISTRY + ".")
+    @Option(names = "--bypass-api-server", description = "Also change and delete the objects of Kubernetes, under " + Step.REGISTRY + ".")
     private boolean bypassApiServer;
 
     @Option(names = "--dry-run", description = "List all keys that would change, and change nothing.")
@@ -131,7 +130,7 @@ public final class RevertCommand implements Callable<Integer> {
         ZonedDateTime time = moment.time();
         toTime = time == null ? null : TimeText.format(time);
         fixedTarget = toTime == null ? to : toTime;
-        if (prefix.startsWith(REGISTRY) && protectsKubernetes()) {
+        if (prefix.startsWith(Step.REGISTRY) && protectsKubernetes() && !dryRun) {
             throw kubernetesRefusal(prefix);
         }
         PastableCommand command = command();
@@ -157,13 +156,13 @@ public final class RevertCommand implements Callable<Integer> {
 
     /// Putting back deleted keys is allowed, because an encrypted Secret cannot be decoded for kubectl.
     private boolean protectsKubernetes() {
-        return !bypassApiServer && !deletedOnly && !dryRun;
+        return !bypassApiServer && !deletedOnly;
     }
 
     private CommandException kubernetesRefusal(String keys) {
         String selection = "--prefix " + Printable.word(Bytes.utf8(keys));
         return new CommandException(ExitCode.REFUSED, KUBERNETES_KEYS,
-                "nothing was changed, because reverting keys under " + REGISTRY + " bypasses the Kubernetes API server",
+                "nothing was changed, because reverting keys under " + Step.REGISTRY + " bypasses the Kubernetes API server",
                 "list the changes with 'raftctl history " + selection + " --since " + fixedTarget + "', and restore deleted objects with "
                         + "'raftctl get " + selection + " --at before-deletion --since " + fixedTarget
                         + " --decode yaml --for-apply | kubectl apply -f -'; or use --deleted-only or --bypass-api-server");
@@ -251,8 +250,10 @@ public final class RevertCommand implements Callable<Integer> {
     private int run(RevertPlan plan, KeptPlan kept, long revision, String source, ProgressLine progress)
             throws CommandException, RequestException, IOException {
         progress.close();
-        if (REGISTRY.startsWith(prefix) && protectsKubernetes() && plan.writesUnder(Bytes.utf8(REGISTRY))) {
-            throw kubernetesRefusal(REGISTRY);
+        boolean needsBypass = protectsKubernetes()
+                && (prefix.startsWith(Step.REGISTRY) || (Step.REGISTRY.startsWith(prefix) && plan.writesUnder(Bytes.utf8(Step.REGISTRY))));
+        if (needsBypass && !dryRun) {
+            throw kubernetesRefusal(Step.REGISTRY);
         }
         if (source.equals("plan") && !invocation.isJson()) {
             invocation.session().err().message("revision " + revision + " is compacted, so this reverts only the keys in the plan of the "
@@ -276,7 +277,10 @@ public final class RevertCommand implements Callable<Integer> {
         if (!dryRun && left == 0 && (counts.of(Effect.SKIP) + counts.of(Effect.KEEP) == 0 || isStillKnown(revision, source))) {
             kept.delete();
         }
-        String remaining = writer.written() < counts.writes() ? command().forPrompt(words(false)) : null;
+        if (needsBypass && !invocation.isJson()) {
+            invocation.session().err().message("without --dry-run, this revert is refused, because it bypasses the Kubernetes API server");
+        }
+        String remaining = writer.written() < counts.writes() && !needsBypass ? command().forPrompt(words(false)) : null;
         invocation.show(new RevertSummary(revision, source, dryRun, counts.planned(), plannedKeys, writer.written(), left, leftKeys,
                 writer.revision(), toTime, remaining),
                 (done, out) -> out.line(writes

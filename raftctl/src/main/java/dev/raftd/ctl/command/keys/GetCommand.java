@@ -3,7 +3,6 @@ package dev.raftd.ctl.command.keys;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.CountResponse;
-import dev.raftd.api.ErrorCode;
 import dev.raftd.api.GetResponse;
 import dev.raftd.api.RangeResponse;
 import dev.raftd.api.TxnResponse.OperationOutput;
@@ -150,13 +149,7 @@ public final class GetCommand implements Callable<Integer> {
         if (invocation.isEtcdctlJson()) {
             return getRangeAsEtcdctl(get);
         }
-        try {
-            return print(new KeyReader(invocation, get.selection(get.revision()), at.usesArchive()), detail);
-        } catch (RequestException e) {
-            throw decode != null && get.revision() != 0 && !at.usesArchive() && e.is(ErrorCode.REVISION_COMPACTED)
-                    ? e.reworded(e.problem().detail(), "use --at instead of --rev to read the archive")
-                    : e;
-        }
+        return print(new KeyReader(invocation, get.selection(get.revision()), at.usesArchive()), detail);
     }
 
     private KeySource deletedKeys(Bytes key, boolean isSerializable) throws CommandException, RequestException {

@@ -110,7 +110,7 @@ public final class HistoryCommand implements Callable<Integer> {
         long last = end == null ? 0 : end.revisionOrStart(invocation);
         if (end != null && last < first) {
             throw CommandException.usage("usage", "--until is revision " + last + ", which is before --since, revision " + first,
-                    "swap them");
+                    "choose a later moment for --until");
         }
         AuthorLookup authors = new AuthorLookup(invocation, selection);
         ChangeFeed feed;
@@ -165,7 +165,7 @@ public final class HistoryCommand implements Callable<Integer> {
         if (!hasPrinted && !selection.isPrefix() && !isFiltered()) {
             throw new CommandException(ExitCode.NOT_FOUND, ErrorCode.KEY_NOT_FOUND.toString(),
                     "key " + Printable.quoted(selection.key()) + " never existed, or all its changes have been compacted",
-                    "check the key, or look for it with --prefix");
+                    "check the key, or add --since 1 to see whether changes are missing");
         }
         if (!hasPrinted && !invocation.isJson()) {
             invocation.session().err().message(deletedOnly ? "no deletions" : "no changes");

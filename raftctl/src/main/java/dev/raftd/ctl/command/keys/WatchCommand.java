@@ -201,7 +201,7 @@ public final class WatchCommand implements Callable<Integer> {
                 if (frame.compacted() != null) {
                     throw new CommandException(ExitCode.REFUSED, "revision_compacted",
                             "changes before revision " + frame.compacted() + " have been compacted",
-                            "use --initial to read the keys first, or 'raftctl history' to read the changes from the archive");
+                            "use --initial without a moment to read the keys first, or 'raftctl history' to read the archive");
                 }
                 for (KeyChange change : frame.changes()) {
                     report(change, change.revision());
@@ -280,7 +280,7 @@ public final class WatchCommand implements Callable<Integer> {
                     resumeAt == 0
                             ? "correct that, then empty the command's copy of the keys, and watch again"
                             : "correct that, then continue with --from " + resumeAt
-                                    + (initial ? " instead of --initial, which works until that revision is compacted" : ""));
+                                    + (initial ? " instead of --initial, which works until that revision is compacted" : since.isGiven() ? " instead of --since" : ""));
         }
     }
 

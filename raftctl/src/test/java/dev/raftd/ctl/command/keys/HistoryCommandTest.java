@@ -173,7 +173,7 @@ class HistoryCommandTest {
 
     @ParameterizedTest
     @CsvSource({"--since 3,need a KEY", "--prefix a b,cannot be combined", "--prefix --delted,write --prefix=--delted",
-            "k --since 5 --until 4,swap them", "k --since 10,in the future"})
+            "k --since 5 --until 4,choose a later moment", "k --since 10,in the future"})
     void contradictoryArgumentsAreRefused(String words, String expected) {
         Run run = ctl.run(("history " + words).split(" ", -1));
         assertThat(run.status()).isEqualTo(ExitCode.USAGE);

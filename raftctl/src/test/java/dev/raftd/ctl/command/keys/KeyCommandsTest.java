@@ -114,7 +114,7 @@ class KeyCommandsTest {
         Run run = ctl.run(line.split(" "));
 
         assertThat(run.status()).isNotZero();
-        assertThat(run.err()).contains("the member is too old for this command's options (unknown " + unknown + ")", "upgrade");
+        assertThat(run.err()).contains("unknown " + unknown, "too old for this command's options: upgrade");
     }
 
     @Test

@@ -56,7 +56,7 @@ final class LogFollowTest {
                 .on("GET /v1/log/overwritten", new OverwrittenResponse(List.of(new OverwrittenRange(1, 11, 12, 2, 3))));
         Run run = Ctl.at(member.url()).run("log", "--follow", "--limit", "2");
         assertThat(texts(run)).containsExactly("2/9", "2/10", "3/11", "3/12", "4/13");
-        assertThat(run.err()).containsOnlyOnce("entries 11..12 of term 2 were overwritten").contains("log --follow --from 14'");
+        assertThat(run.err()).containsOnlyOnce("entries 11..12 of term 2 were overwritten").contains("log --member 1 --follow --from 14'");
         assertThat(run.status()).isEqualTo(ExitCode.UNREACHABLE);
     }
 
@@ -80,7 +80,7 @@ final class LogFollowTest {
                 .refuse("GET /v1/log?from=22", ErrorCode.SHUTTING_DOWN, null);
         Run run = Ctl.at(member.url()).run("log", "--follow", "--from", "10", "-o", "json");
         assertThat(run.out()).startsWith("{\"index\":21,").hasLineCount(1);
-        assertThat(run.err()).containsOnlyOnce("the entries 10 to 20 are left out").contains("log --follow --from 22'");
+        assertThat(run.err()).containsOnlyOnce("the entries 10 to 20 are left out").contains("log --member 1 --follow --from 22'");
     }
 
     @Test

@@ -7,12 +7,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.ctl.command.Ctl.Run;
 import dev.raftd.ctl.command.Ctl;
 import dev.raftd.ctl.session.ExitCode;
+import dev.raftd.it.Dist;
 import dev.raftd.it.Member;
 import dev.raftd.it.RealCluster;
 import java.io.ByteArrayInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
@@ -130,6 +132,7 @@ final class ImportIT {
     @CsvSource(delimiter = '|', textBlock = """
             ''                                                                               | c/ | 8 | no key with the prefix
             {"key":"d/same","value":"1"}                                                     | c/ | 8 | no key with the prefix
+            {"key":"c/same","value":"1"}                                                     | x/ | 8 | no key with the prefix
             {"key":"c/same","value":"1"} {"key":"c/cha                                       | c/ | 2 | 0 keys were written and 0 deleted
             [{"key":"c/same","value":"1"}                                                    | c/ | 2 | end-of-input
             {"header":{"revision":3},"kvs":[{"key":"Yy9zYW1l","value":"MQ=="}],"more":true}  | c/ | 8 | --limit
@@ -160,6 +163,25 @@ final class ImportIT {
 
         assertThat(ctl().input("[" + line("c/same", "1") + "]").run("import", "--prefix", "c/", "--prune").status()).isZero();
         assertThat(export("c/")).isEqualTo(line("c/same", "1"));
+    }
+
+    @Test
+    void pruningTrustsAFileOnStandardInput() throws Exception {
+        ProcessBuilder command = new ProcessBuilder(
+                Dist.command("raftctl", "-e", cluster.members().getFirst().clientUrl, "--timeout=60s", "import", "--prefix=c/", "--prune"));
+        Process process = command.redirectInput(Path.of(file(CONFIG)).toFile()).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        assertThat(export("c/")).doesNotContain("c/extra");
+    }
+
+    @Test
+    void pruningLeavesTheObjectsOfKubernetesAlone() throws IOException {
+        script("put /registry/pods/a 1\nput /regular 1\n");
+        Run run = ctl().run("import", file(line("/regular", "1")), "--prune", "--prefix", "/reg");
+        assertThat(run.status()).isEqualTo(ExitCode.INCOMPLETE);
+        assertThat(run.err()).contains("bypasses the Kubernetes API server");
+        assertThat(export("/registry/")).isEqualTo(line("/registry/pods/a", "1"));
     }
 
     @Test

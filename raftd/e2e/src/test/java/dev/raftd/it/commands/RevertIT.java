@@ -196,7 +196,9 @@ final class RevertIT {
             assertThat(refused.err()).hasLineCount(1).contains("raftctl history --prefix /registry/", "--since " + revision,
                     "--at before-deletion", "--bypass-api-server").doesNotContain("to continue");
         }
-        assertThat(succeeded(root().run("revert", "/registry/", "--at", revision, "--dry-run"))).contains("1 to create, 1 to change");
+        Run preview = root().run("revert", "/registry/", "--at", revision, "--dry-run");
+        assertThat(succeeded(preview)).contains("1 to create, 1 to change");
+        assertThat(preview.err()).contains("this revert is refused").doesNotContain("run: ");
         assertThat(export("/")).isEqualTo(after);
 
         assertThat(succeeded(root().run("revert", "/registry/", "--prefix", "--to", revision, "-y", "--deleted-only")))

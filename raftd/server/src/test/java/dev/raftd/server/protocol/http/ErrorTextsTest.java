@@ -93,7 +93,7 @@ final class ErrorTextsTest extends ServerTest {
             GET /v1/kv/                          |                              | key_empty              | the key is empty
             GET /v1/kv/absent                    |                              | key_not_found          | key "absent" does not exist at revision 1
             GET /v1/log?from=5&to=3              |                              | invalid_argument       | from is 5 and to is 3; from must not be larger than to
-            GET /v1/journey                      |                              | invalid_argument       | give exactly one of index=I, key=K and last=true
+            GET /v1/journey                      |                              | invalid_argument       | give exactly one of index=I, revision=R, key=K and last=true
             GET /v1/record                       |                              | recording_off          | member 1 does not record events
             DELETE /v1/members/x                 |                              | invalid_argument       | member id "x" is invalid; it must be a number from 1 to 2^63-1
             POST /v1/members                     | {"id":4,"peerUrl":"x","learner":true} | invalid_argument | peerUrl is "x"; it must be http://HOST:PORT or https://HOST:PORT, an address that the other members can reach
