@@ -112,7 +112,8 @@ public final class KeyReader implements KeySource {
         if (!usesArchive) {
             throw keys.revision() == 0 || keys.end() != null || invocation.isEtcdctlJson()
                     ? failure
-                    : failure.reworded(failure.problem().detail(), "use a newer revision, or use --at instead of --rev to read the archive");
+                    : failure.reworded(failure.problem().detail(),
+                            "use a newer revision, or use --at instead of --rev to read the archive");
         }
         try (ProgressLine progress = new ProgressLine(invocation);
                 KeyCursor cursor = new ArchiveClient(cluster, progress::update).keys(keys.prefix(), keys.revision())) {

@@ -120,7 +120,8 @@ public final class ImportCommand implements Callable<Integer> {
         LiveLeases leases = new LiveLeases(cluster);
         // standard input is closed once it is read
         boolean isFile = Files.isRegularFile(FileArgument.isInput(file) ? Path.of("/dev/stdin") : file);
-        try (TerminationNotice _ = new TerminationNotice(invocation, this::terminated); ProgressLine progress = new ProgressLine(invocation)) {
+        try (TerminationNotice _ = new TerminationNotice(invocation, this::terminated);
+                ProgressLine progress = new ProgressLine(invocation)) {
             Importer importer = new Importer(cluster, leases, detachEndedLeases, dryRun, step -> report(step, progress), left::add);
             ImportReader reader = new ImportReader(emptyValues, key -> {
                 if (key.key().startsWith(prefix)) {

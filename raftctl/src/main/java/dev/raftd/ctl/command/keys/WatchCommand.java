@@ -280,7 +280,9 @@ public final class WatchCommand implements Callable<Integer> {
                     resumeAt == 0
                             ? "correct that, then empty the command's copy of the keys, and watch again"
                             : "correct that, then continue with --from " + resumeAt
-                                    + (initial ? " instead of --initial, which works until that revision is compacted" : since.isGiven() ? " instead of --since" : ""));
+                                    + (initial
+                                            ? " instead of --initial, which works until that revision is compacted"
+                                            : since.isGiven() ? " instead of --since" : ""));
         }
     }
 
