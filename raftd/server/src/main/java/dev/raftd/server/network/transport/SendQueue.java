@@ -5,6 +5,7 @@ import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Messages queued for one peer. Limits their number and total size; rejects everything while the peer is disconnected. Thread-safe.
@@ -74,6 +75,15 @@ public final class SendQueue {
         }
         if (next != null) {
             bytes -= next.bytes;
+        }
+        return next;
+    }
+
+    /// Like [#poll()], and reports the message's size before another thread can see that the queue lacks it.
+    synchronized @Nullable QueuedMessage poll(IntConsumer taken) {
+        QueuedMessage next = poll();
+        if (next != null) {
+            taken.accept(next.bytes);
         }
         return next;
     }

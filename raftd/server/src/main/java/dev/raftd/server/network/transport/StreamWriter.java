@@ -162,7 +162,7 @@ final class StreamWriter implements Closeable {
     private ByteBuffer nextChunk() throws IOException {
         ByteBuffer out = reusableChunk.clear().position(CHUNK_HEADER_BYTES);
         int count = 0;
-        for (QueuedMessage next = queue.poll(); next != null; next = out.position() < CHUNK_BYTES ? queue.poll() : null) {
+        for (QueuedMessage next = take(); next != null; next = out.position() < CHUNK_BYTES ? take() : null) {
             int neededBytes = FrameReader.HEADER_BYTES + next.bytes() + Short.BYTES;
             if (out.remaining() < neededBytes) {
                 out = ByteBuffer.allocate(out.position() + neededBytes).put(out.flip());
@@ -172,11 +172,16 @@ final class StreamWriter implements Closeable {
         }
         int size = out.position() - CHUNK_HEADER_BYTES;
         metrics.sent(peer, count, size);
-        framedBytes.addAndGet(size);
         for (int i = 0; i < SIZE_DIGITS; i++) {
             out.put(SIZE_DIGITS - 1 - i, (byte) Character.forDigit(size >>> 4 * i & 0xf, 16));
         }
         return out.putShort(SIZE_DIGITS, CRLF).putShort(CRLF).flip();
+    }
+
+    /// Counts a message as framed in the step in which it leaves the queue. Otherwise, [#aheadBytes] would miss a large one while it is
+    /// encoded, and a heartbeat would wait behind it.
+    private @Nullable QueuedMessage take() {
+        return queue.poll(bytes -> framedBytes.addAndGet(FrameReader.HEADER_BYTES + bytes));
     }
 
     /// Ends the connection if data was written for a while, but nothing was received from the peer. After a network failure, the kernel
