@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Selects the changes to a key or a prefix, and builds the requests for them.
 ///
-/// @param withPrevious whether each change has the key as it was before
+/// @param withPrevious whether to include the key's previous version in each change
 /// @param serializable whether to read the connected member's own state, which may be stale
 public record ChangeSelection(Bytes key, boolean isPrefix, ChangeFilter filter, boolean withPrevious, boolean serializable) {
     /// A page from the store.

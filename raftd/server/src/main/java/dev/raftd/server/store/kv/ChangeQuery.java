@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Selects changes in the history of a store: that of a member, or one that is replayed from an archive.
 ///
-/// @param withPrevious whether each change has the key as it was before
+/// @param withPrevious whether to include the key's previous version in each change
 public record ChangeQuery(KeyRange keys, PastChange.ChangeFilter filter, boolean withPrevious) {
     /// A place in the history. One revision can delete a million keys, so a list must be able to continue inside it.
     ///
